@@ -27,7 +27,9 @@ struct AlertChecker {
     private var retried: Set<RunID> = []
     /// The runs that have ended twice, because a late report replaced their loss.
     private var reportedLate: Set<RunID> = []
-    /// Their runs were replaced, which may count as failing.
+    /// The jobs that had a run killed by `overlap: replace`.
+    ///
+    /// That may count as failing, so they are left out of the checks.
     private var replaced: Set<String> = []
     private var lastClaims: [ObjectKey: Int64] = [:]
 
@@ -94,35 +96,34 @@ struct AlertChecker {
         world.evidence.report(invariant, at: time, subject, text)
     }
 
-    private var hook: [(at: Int64, message: Message, alert: Message.Alert)] {
+    private var hookAlerts: [(at: Int64, message: Message, alert: Message.Alert)] {
         alerting.arrivals.filter { $0.channel == Alerting.hook }.compactMap { arrival in
             arrival.message.alert.map { (arrival.at, arrival.message, $0) }
         }
     }
 
-    /// Without faults, the list has exactly the real problems, and the webhook's last message is
-    /// true.
+    /// Checks, after a time without faults, that exactly the real problems are listed and that the
+    /// last alert about each is true.
     func checkStanding(isHealed: Bool = false) {
         let now = world.now
         let since = now - Self.settlingTime
         let isCalm =
-            world.evidence.isCalmForAll(since, now) && alerting.badUntil < since
+            world.evidence.isCalmForAll(since, now) && alerting.hookFaultUntil < since
             && world.nodes.allSatisfy { $0.isUp && world.evidence.isCalm($0.index, since, now) }
         guard isHealed || isCalm else { return }
         alerting.comparisons += 1
         let open = world.storedIncidents.filter { $0.closed == nil }
         let list = Dictionary(open.map { ($0.topic, $0) }) { $1 }
-        let words = Dictionary(
-            hook.map {
+        let lastAlerts = Dictionary(
+            hookAlerts.map {
                 (Incident.Topic($0.alert.kind, $0.alert.subject, in: SimulatedMaster.tenant), $0)
             }
         ) { $1 }
         checkWaits(list)
-        for topic in Set(failingPeriods.keys).union(list.keys).union(words.keys).sorted(by: {
-            "\($0)" < "\($1)"
-        }) where topic.kind != .storeTrouble {
+        let topics = Set(failingPeriods.keys).union(list.keys).union(lastAlerts.keys)
+        for topic in topics.sorted(by: { "\($0)" < "\($1)" }) where topic.kind != .storeTrouble {
             let incident = list[topic]
-            let isTold = words[topic]?.message.isFiringAlert == true
+            let isTold = lastAlerts[topic]?.message.isFiringAlert == true
             if topic.kind.subject == .member, let incident, incident.healthySince == nil {
                 report("A1", topic.subject, at: now, "is well, and listed as \(topic.kind)")
             }
@@ -133,7 +134,8 @@ struct AlertChecker {
         }
     }
 
-    /// A start that has long been overdue is listed, and so is why; nothing else is.
+    /// Checks that only jobs with a waiting start are listed as late or without a node, and that a
+    /// job which has long had no node is listed.
     private func checkWaits(_ list: [Incident.Topic: Incident]) {
         let now = world.now
         let starts = world.waitingStarts
@@ -192,7 +194,8 @@ struct AlertChecker {
         }
     }
 
-    /// All that has arrived: nothing twice without the mark, nothing false, nothing after an end.
+    /// Checks that no message came twice without saying so, that none was false, and that none came
+    /// after the end of its incident.
     func checkArrivals() {
         var seen: Set<String> = []
         for arrival in alerting.arrivals where !seen.insert(arrival.message.id).inserted {
@@ -205,47 +208,49 @@ struct AlertChecker {
                 "told twice: \(title)"
             )
         }
-        var over: Set<String> = []
-        for (time, message, alert) in hook {
+        var endedIncidents: Set<String> = []
+        for (time, message, alert) in hookAlerts {
             let topic = Incident.Topic(alert.kind, alert.subject, in: SimulatedMaster.tenant)
             if alert.isRecovery {
-                over.insert(alert.incident)
-            } else if over.contains(alert.incident) {
+                endedIncidents.insert(alert.incident)
+            } else if endedIncidents.contains(alert.incident) {
                 report("A4", alert.subject, at: time, "an alert comes after its end")
             }
             guard [.failed, .lost].contains(alert.kind), !replaced.contains(alert.subject) else {
                 continue
             }
             let run = RunID(message.run)
-            if message.isFiringAlert, retried.contains(run),
-                alert.kind != .lost || !reportedLate.contains(run)
-            {
+            let isReplacedLoss = alert.kind == .lost && reportedLate.contains(run)
+            if message.isFiringAlert, retried.contains(run), !isReplacedLoss {
                 report("A5", alert.subject, at: time, "is told as \(alert.kind), and was retried")
             }
             let ends = (failingPeriods[topic] ?? []).compactMap(\.until)
-            if alert.ending == .recovered,
-                !ends.contains(where: { $0 >= alert.since ?? .epoch && world.time(of: $0) <= time })
-            {
+            let began = alert.since ?? .epoch
+            let hasRecovered = ends.contains { $0 >= began && world.time(of: $0) <= time }
+            if alert.ending == .recovered, !hasRecovered {
                 report("A4", alert.subject, at: time, "is told as recovered, and has not")
             }
         }
         checkFloods()
     }
 
-    /// A new notifier does not know which jobs have flapped, and may report one more state change.
+    /// Allows eight messages an hour for a job, and two more for each new notifier, which does not
+    /// know which jobs have flapped.
     private func checkFloods() {
         var seen: Set<String> = []
-        let firsts = hook.filter { $0.alert.kind == .failed && seen.insert($0.message.id).inserted }
+        let distinctFailures = hookAlerts.filter {
+            $0.alert.kind == .failed && seen.insert($0.message.id).inserted
+        }
         let hour = { (instant: Instant) in world.time(of: instant) / .hours(1) }
-        let counts = Dictionary(grouping: firsts) {
+        let counts = Dictionary(grouping: distinctFailures) {
             "\($0.alert.subject) \(hour($0.message.created))"
         }
         for (_, told) in counts.sorted(by: { $0.key < $1.key }) {
             let first = told[0]
-            let shifts = alerting.shifts.count {
+            let newNotifiers = alerting.notifierStarts.count {
                 abs($0 / .hours(1) - hour(first.message.created)) <= 1
             }
-            guard told.count > 8 + 2 * shifts else { continue }
+            guard told.count > 8 + 2 * newNotifiers else { continue }
             report(
                 "A6",
                 first.alert.subject,

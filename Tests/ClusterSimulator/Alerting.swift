@@ -33,13 +33,14 @@ final class Alerting {
     /// All events, also those that the store has pruned.
     private(set) var events: [RunEventBatch] = []
     /// When the hook last took no requests, or a node could not reach it.
-    private(set) var badUntil: Int64 = 0
+    private(set) var hookFaultUntil: Int64 = 0
     /// When notifiers have begun.
-    var shifts: [Int64] = []
+    var notifierStarts: [Int64] = []
+    /// How often the list of problems was compared with the truth.
     var comparisons = 0
     private var providerState: [String: ProviderState] = [:]
-    /// The node whose network is closed.
-    private var closed: Int?
+    /// The node that cannot reach any provider.
+    private var cutOffNode: Int?
 
     init(_ world: World) {
         self.world = world
@@ -68,33 +69,33 @@ final class Alerting {
             let length = world.skewed(.seconds(5)...Int64.minutes(12))
             let name = world.pick(Self.channels.keys.sorted())
             if world.happens(25) {
-                closed = world.draw(0...world.nodes.count - 1)
+                cutOffNode = world.draw(0...world.nodes.count - 1)
             } else {
                 providerState[name] = world.pick(ProviderState.allCases)
             }
-            if closed != nil || name == Self.hook { badUntil = world.now + length }
+            if cutOffNode != nil || name == Self.hook { hookFaultUntil = world.now + length }
             world.logLine(
-                "channels: \(providerState[name] ?? .takes) at \(name), closed: \(closed ?? -1)"
+                "channels: \(providerState[name] ?? .takes) at \(name), closed: \(cutOffNode ?? -1)"
             )
             world.after(length, "weather") { [unowned self] in
                 providerState = [:]
-                closed = nil
+                cutOffNode = nil
                 changeProviderState()
             }
         }
     }
 
+    /// Copies the new events of the store, before it prunes them.
     func readEvents() {
-        let known = events.last?.position
+        let lastRead = events.last?.position ?? EventPosition(epoch: 0, commit: 0)
         let kept = world.store.model.events
-        guard kept.last?.position ?? known != known else { return }
-        events += kept.reversed().prefix { $0.position > known ?? .init(epoch: 0, commit: 0) }
-            .reversed()
+        guard let newest = kept.last, newest.position != lastRead else { return }
+        events += kept.reversed().prefix { $0.position > lastRead }.reversed()
     }
 
     /// Carries a request to its provider; answers what comes back, and after how long.
     func request(_ message: Message, from node: Int) -> (attempt: Attempt, after: Int64) {
-        guard closed != node else { return (.hostFailure(.later, "no route"), 1) }
+        guard cutOffNode != node else { return (.hostFailure(.later, "no route"), 1) }
         let providerState = providerState[message.address.channel] ?? .takes
         if providerState == .takes || providerState == .swallows {
             arrivals.append(
@@ -119,8 +120,8 @@ final class Alerting {
     /// Lets what is on its way arrive, and checks all that has.
     func finish() {
         providerState = [:]
-        closed = nil
-        badUntil = min(badUntil, world.now)
+        cutOffNode = nil
+        hookFaultUntil = min(hookFaultUntil, world.now)
         world.run(until: world.now + AlertChecker.settlingTime + .minutes(1))
         let checker = AlertChecker(self)
         checker.checkStanding(isHealed: true)

@@ -6,28 +6,28 @@ extension Checker {
     /// Clocks that are about right may differ by this, and the moment of an edit with them.
     private static let margin: Int64 = 1_000
 
-    /// Holds what started against the edits that were acknowledged before (I8).
+    /// Checks that no run started for a time that an acknowledged edit had paused or removed (I8).
     ///
-    /// Goes by true time and by the text of the schedule alone: from when on an edit says that it
-    /// holds is what may be wrong.
-    func checkLaw(_ account: JobEvidence) {
+    /// It uses only true time and the text of the schedule, because the timestamp that an edit
+    /// carries may itself be wrong.
+    func checkLaw(_ history: JobEvidence) {
         guard evidence.rollbacks == 0 else { return }
-        for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
+        for run in history.runs where run.key.attempt == 1 && !run.cause.isByHand {
             let instant = run.key.scheduledTime
-            guard let edit = editInForce(at: world.time(of: instant), account.edits),
+            guard let edit = editInForce(at: world.time(of: instant), history.edits),
                 let job = edit.job
             else { continue }
             guard !isPaused(job, at: instant) else {
                 let text = "\(instant) was started, though \(edit.revision) had paused the job"
-                report("I8", account.name, instant, text)
+                report("I8", history.name, instant, text)
                 continue
             }
             let time = instant.unixMilliseconds
-            guard due(job.spec, of: account, after: time - 1, through: time).isEmpty else {
+            guard due(job.spec, of: history, after: time - 1, through: time).isEmpty else {
                 continue
             }
             let text = "\(instant) was started, though \(edit.revision) knows no such instant"
-            report("I8", account.name, instant, text)
+            report("I8", history.name, instant, text)
         }
     }
 
@@ -43,7 +43,7 @@ extension Checker {
 
     private func isPaused(_ job: Job, at instant: Instant) -> Bool {
         guard let pause = job.pause else { return false }
-        // Its end was reckoned from its beginning.
+        // The end was computed from the edit's timestamp, so it may be off by the margin too.
         let end = pause.until?.advanced(by: .milliseconds(-Self.margin)) ?? .endOfTime
         return instant <= end
     }

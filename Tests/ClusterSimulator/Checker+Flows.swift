@@ -21,6 +21,8 @@ extension Checker {
         }
     }
 
+    /// Checks each scheduled time of the chain that begins with `flow-0`; `rows` are the runs by
+    /// job.
     func checkFlows(_ rows: [UID: [RunRecord]]) {
         // A store that was rolled back has lost steps, and reports that by other means.
         guard let graph = world.graph, evidence.rollbacks == 0, let first = graph.members["flow-0"]
@@ -40,12 +42,15 @@ extension Checker {
                 let runs = (rows[uid] ?? []).filter { $0.key.scheduledTime == instant }
                 let needs = job.spec.flow.after
                 let isMet = needs.allSatisfy { ends[$0]?.meets($1) == true }
-                let since = needs.keys.compactMap { ends[$0]?.at }.max() ?? 0
-                if let run = runs.first(where: {
-                    !isMet || inspector.claimed[$0.id]?.at ?? .max < since
-                }) {
+                let needsEndedAt = needs.keys.compactMap { ends[$0]?.at }.max() ?? 0
+                let isTooEarly = { (run: RunRecord) in
+                    guard let claim = inspector.claimed[run.id] else { return false }
+                    return claim.at < needsEndedAt
+                }
+                if let run = runs.first(where: { !isMet || isTooEarly($0) }) {
                     report("F1", name, instant, "\(run.key) began before its needs were met")
                 }
+                // The rest applies only once the job and all that it needs are done with this time.
                 guard graph.chainRoots[name] == "flow-0",
                     needs.keys.allSatisfy({ ends[$0] != nil }),
                     !runs.contains(where: \.state.isOpen),
@@ -65,12 +70,13 @@ extension Checker {
                         "\(instant) has no run\(isOwed ? "" : " and no skip")"
                     )
                 }
-                ends[name] = ending(of: runs, since: since)
+                ends[name] = ending(of: runs, orElseAt: needsEndedAt)
             }
         }
     }
 
-    private func ending(of runs: [RunRecord], since: Int64) -> End {
+    /// How `runs` ended; also checks that every shard ran, and none after its success (F3).
+    private func ending(of runs: [RunRecord], orElseAt needsEndedAt: Int64) -> End {
         let parts = Dictionary(
             grouping: runs.sorted { $0.key.attempt < $1.key.attempt },
             by: \.key.shard.index
@@ -90,7 +96,7 @@ extension Checker {
         }
         return End(
             states: parts.values.compactMap(\.last?.state),
-            at: runs.compactMap { inspector.claimed[$0.id]?.closedAt }.max() ?? since
+            at: runs.compactMap { inspector.claimed[$0.id]?.closedAt }.max() ?? needsEndedAt
         )
     }
 }

@@ -9,39 +9,39 @@ internal import Vocabulary
 extension Checker {
     // MARK: Skips (I17)
 
-    func checkSkips(_ account: JobEvidence, _ targets: [Target]) {
-        for skip in account.skips {
+    func checkSkips(_ history: JobEvidence, _ targets: [Target]) {
+        for skip in history.skips {
             let covered = targets.filter { skip.from < $0.instant && $0.instant <= skip.through }
             let owed = covered.count(where: \.isOwed)
             // Before the oldest era that a job remembers, its nodes may have used another schedule.
-            let isGuessed = account.edits.contains {
+            let isGuessed = history.edits.contains {
                 $0.hasForgottenEra && skip.through <= $0.storeClock
             }
             if skip.count > 0, !isGuessed, !(owed...covered.count).contains(skip.count) {
                 let text = "\(skip) counts \(skip.count), there are \(owed) to \(covered.count)"
-                report("I10", account.name, skip.through, text)
+                report("I10", history.name, skip.through, text)
             }
             for target in covered where target.isOwed {
-                guard let fault = fault(of: skip.reason, for: target, account, targets) else {
+                guard let fault = fault(of: skip.reason, for: target, history, targets) else {
                     continue
                 }
                 let text =
                     "\(target.instant) was skipped as \(skip.reason.rawValue), though \(fault)"
-                report("I17", account.name, target.instant, text)
+                report("I17", history.name, target.instant, text)
                 break
             }
         }
     }
 
-    /// Why `reason` is no excuse; `nil`: it is one.
+    /// Says why `reason` does not justify skipping `target`, or returns `nil` if it does.
     private func fault(
         of reason: SkipReason,
         for target: Target,
-        _ account: JobEvidence,
+        _ history: JobEvidence,
         _ targets: [Target]
     ) -> String? {
         // A later edit may have changed the policy by the time of the claim.
-        let specs = account.edits.compactMap { $0.job?.spec }
+        let specs = history.edits.compactMap { $0.job?.spec }
         let at = world.time(of: target.instant)
         switch reason {
         case .after: return "it comes after no job"
@@ -57,38 +57,39 @@ extension Checker {
         case .misfire, .window, .limit, .store: break
         }
         if target.isPaused { return "it was paused then" }
-        if reason == .limit, !specs.contains(where: \.isLimited) { return "nothing limits it" }
+        if reason == .limit, !specs.contains(where: \.catchesUpAll) { return "nothing limits it" }
         if reason == .store, !specs.contains(where: { $0.storeLoss == .skip }) {
             return "the job holds when the store is away"
         }
-        if reason == .misfire, specs.allSatisfy(\.isLimited) { return "all are to be caught up" }
+        if reason == .misfire, specs.allSatisfy(\.catchesUpAll) { return "all are to be caught up" }
         // An unhealthy node won the scheduled time, and gave it back.
-        if account.runs.contains(where: { $0.key.scheduledTime == target.instant && !$0.hasBegun })
+        if history.runs.contains(where: { $0.key.scheduledTime == target.instant && !$0.hasBegun })
         {
             return nil
         }
         // Right after an edit of the job its node may have needed a second attempt.
-        let isQuiet = !account.edits.contains {
+        let isQuiet = !history.edits.contains {
             abs(world.time(of: target.instant) - $0.committedAt) < 30_000
         }
-        let wasPaused = account.edits.contains { $0.job?.pause != nil }
+        let wasPaused = history.edits.contains { $0.job?.pause != nil }
         guard isQuiet, !wasPaused, evidence.isCalmForAll(at - 1_000, at + 10_000) else {
             return nil
         }
         // One healthy node decides in time, whatever is wrong with the others.
-        let well = eligible(target.spec).first {
+        let healthyNode = eligible(target.spec).first {
             evidence.isCalm($0, at - 1_000, at + 10_000) && !isFull($0, at)
         }
-        return well.map { "n\($0 + 1) was well" }
+        return healthyNode.map { "n\($0 + 1) was well" }
     }
 
     /// Whether tasks take all of the node's slots but the reserve a second after `time`.
     private func isFull(_ node: Int, _ time: Int64) -> Bool {
-        evidence.starts.count {
-            $0.node == node && $0.at <= time + 1_000 && $0.endedAt ?? .max > time + 1_000
+        let later = time + 1_000
+        let running = evidence.starts.count {
+            $0.node == node && $0.at <= later && !$0.hasEnded(by: later)
         }
-            >= FairShare.runs(amongTenants: false, amongJobs: true).limits(of: world.setup.slots)
-            .holder
+        let share = FairShare.runs(amongTenants: false, amongJobs: true)
+        return running >= share.limits(of: world.setup.slots).holder
     }
 
     private func eligible(_ spec: JobSpec) -> [Int] {
@@ -105,34 +106,36 @@ extension Checker {
     /// How late a verdict may be while one eligible node is healthy: the last in the ranking waits
     /// three staggers and a random part, and measured latency extends a stagger from a quarter of a
     /// second to two.
-    var bound: Int64 { world.setup.troubles.isEmpty ? 3_000 : 9_000 }
+    var allowedLateness: Int64 { world.setup.troubles.isEmpty ? 3_000 : 9_000 }
 
-    func checkPunctuality(_ account: JobEvidence, _ targets: [Target]) {
-        let moves = inspector.moves[account.uid] ?? []
+    func checkPunctuality(_ history: JobEvidence, _ targets: [Target]) {
+        let moves = inspector.moves[history.uid] ?? []
         var place = 0
         for target in targets where target.isOwed && !target.isPaused {
             while place < moves.count, moves[place].to < target.instant { place += 1 }
             let at = world.time(of: target.instant)
             let decidedAt = place < moves.count ? moves[place].at : world.now
-            guard decidedAt - at > bound, at + bound < world.now else { continue }
-            let (from, to) = (at - 1_000, at + bound)
-            guard evidence.isCalmForAll(from, to), !isBusy(account, at) else { continue }
+            guard decidedAt - at > allowedLateness, at + allowedLateness < world.now else {
+                continue
+            }
+            let (from, to) = (at - 1_000, at + allowedLateness)
+            guard evidence.isCalmForAll(from, to), !isNearEditOrPause(history, at) else { continue }
             let nodes = eligible(target.spec).filter { evidence.isCalm($0, from, to) }
-            guard let well = nodes.first(where: { !isFull($0, at) }) else { continue }
+            guard let healthyNode = nodes.first(where: { !isFull($0, at) }) else { continue }
             let text = """
                 \(target.instant) was decided \(decidedAt - at) ms late, though \
-                n\(well + 1) was well
+                n\(healthyNode + 1) was well
                 """
-            report("I16", account.name, target.instant, text)
+            report("I16", history.name, target.instant, text)
         }
     }
 
     /// Whether an edit, or a pause and what it left behind, may hold the job up.
-    private func isBusy(_ account: JobEvidence, _ at: Int64) -> Bool {
-        let lately = account.edits.contains {
+    private func isNearEditOrPause(_ history: JobEvidence, _ at: Int64) -> Bool {
+        let lately = history.edits.contains {
             $0.committedAt > at - 15_000 && $0.committedAt < at + 15_000
         }
-        let paused = account.edits.contains { edit in
+        let paused = history.edits.contains { edit in
             edit.job?.pause.map { pause in
                 world.time(of: pause.since) - 1_000 <= at
                     && (pause.until.map { world.time(of: $0) + 15_000 >= at } ?? true)
@@ -141,15 +144,16 @@ extension Checker {
         return lately || paused
     }
 
-    func checkCursor(_ account: JobEvidence, _ targets: [Target]) {
-        guard let job = account.edits.last?.job, let cursor = account.cursor,
+    /// Checks that at the end, all but the last five seconds have their verdicts.
+    func checkCursor(_ history: JobEvidence, _ targets: [Target]) {
+        guard let job = history.edits.last?.job, let cursor = history.cursor,
             !job.isPaused(at: end), job.pause == nil, !eligible(job.spec).isEmpty
         else { return }
         let late = end.advanced(by: .seconds(-5))
         let open = targets.first { $0.isOwed && $0.instant > cursor && $0.instant <= late }
         if let open, !eligible(job.spec).allSatisfy({ isFull($0, world.time(of: open.instant)) }) {
             let text = "\(open.instant) has no verdict at the end; the cursor stands at \(cursor)"
-            report("I17", account.name, open.instant, text)
+            report("I17", history.name, open.instant, text)
         }
     }
 
@@ -166,8 +170,8 @@ extension Checker {
             else { continue }
             let starts = (byJob[uid] ?? []).sorted { ($0.at, $0.run) < ($1.at, $1.run) }
             for (index, start) in starts.enumerated() {
-                for older in starts[..<index] where older.endedAt.map({ $0 > start.at }) ?? true {
-                    judge(older, start)
+                for older in starts[..<index] where !older.hasEnded(by: start.at) {
+                    checkOverlap(older, start)
                 }
             }
         }
@@ -178,14 +182,15 @@ extension Checker {
             let before = spec.flow.after.keys.sorted().compactMap { graph.members[$0]?.uid }
             for older in before.flatMap({ byJob[$0] ?? [] })
             where older.key.scheduledTime == start.key.scheduledTime && older.at < start.at
-                && older.endedAt ?? .max > start.at
+                && !older.hasEnded(by: start.at)
             {
-                judge(older, start)
+                checkOverlap(older, start)
             }
         }
     }
 
-    private func judge(_ older: Evidence.Start, _ newer: Evidence.Start) {
+    /// Reports two executions that overlapped, unless a fault kept a node from preventing it.
+    private func checkOverlap(_ older: Evidence.Start, _ newer: Evidence.Start) {
         let isExcused = [older, newer].contains { start in
             guard let claim = inspector.claimed[start.run] else { return false }
             let isTakenOver = claim.state == .lost || claim.isTakenOver || claim.isForgotten
@@ -218,6 +223,7 @@ extension Checker {
 
     // MARK: What is left (I18, I19)
 
+    /// Checks that some node attends to every old open run, and that all nodes are up and current.
     func checkRest() {
         for run in model.openRuns {
             let claimed = world.time(of: run.claimedAt)
@@ -256,7 +262,7 @@ extension SimulatedNode {
 }
 
 extension JobSpec {
-    fileprivate var isLimited: Bool {
+    fileprivate var catchesUpAll: Bool {
         if case .all = misfire { true } else { false }
     }
 }

@@ -6,11 +6,11 @@ extension Checker {
     /// The starts that `spec` asks for in `(after, through]`, in milliseconds since 1970.
     ///
     /// Each scheduled time has one delay, whatever was edited, and so cannot be due twice.
-    func due(_ spec: JobSpec, of account: JobEvidence, after: Int64, through: Int64) -> [Int64] {
-        let longest = account.edits.map { $0.job?.spec.rules.jitter.milliseconds ?? 0 }.max() ?? 0
+    func due(_ spec: JobSpec, of history: JobEvidence, after: Int64, through: Int64) -> [Int64] {
+        let longest = history.edits.map { $0.job?.spec.rules.jitter.milliseconds ?? 0 }.max() ?? 0
         return times(of: spec, after: after - longest, through: through)
             .filter { isAllowed($0, by: spec.rules) }
-            .compactMap { start(of: $0, spec, account) }
+            .compactMap { start(of: $0, spec, history) }
             .filter { after < $0 && $0 <= through }
             .sorted()
     }
@@ -31,19 +31,24 @@ extension Checker {
         return rules.calendar == nil || !world.blackouts.contains { $0.contains(time) }
     }
 
-    /// `nil` for a time that had passed when the jitter was edited, and was not scheduled then.
-    private func start(of time: Int64, _ spec: JobSpec, _ account: JobEvidence) -> Int64? {
+    /// When the scheduled `time` starts, after its jitter.
+    ///
+    /// Returns `nil` for a time that had passed when the jitter was edited, and was not scheduled
+    /// then.
+    private func start(of time: Int64, _ spec: JobSpec, _ history: JobEvidence) -> Int64? {
         func delayed(by rules: ScheduleRules) -> Int64 {
             let span = UInt64(max(1, rules.jitter.milliseconds))
-            return time + Int64(StableHash.of("\(account.uid.text)\0jitter") % span)
+            return time + Int64(StableHash.of("\(history.uid.text)\0jitter") % span)
         }
-        var rules = account.edits.first?.job?.spec.rules ?? spec.rules
+        var rules = history.edits.first?.job?.spec.rules ?? spec.rules
+        // For each former jitter: the start that it would give `time`, and when it ceased to apply.
         var earlier: [(start: Int64, through: Int64)] = []
-        for (before, edit) in zip(account.edits, account.edits.dropFirst()) {
+        for (before, edit) in zip(history.edits, history.edits.dropFirst()) {
             guard edit.job?.spec.rules.jitter != rules.jitter, let former = before.job?.spec,
                 let edited = edit.job?.spec.rules
             else { continue }
             let editedAt = edit.declaredAt.unixMilliseconds
+            // A new jitter applies only to times more than a minute after its edit.
             if time > editedAt + .minutes(1) {
                 earlier.append((delayed(by: rules), editedAt + .minutes(1)))
                 rules = edited
@@ -64,6 +69,7 @@ extension Checker {
             return difference.isMultiple(of: 1_000) && time - difference <= other.through
         }
         guard mayCollide, let last = earlier.last else { return start }
+        // A shift of 1 to 997 ms takes it off the whole seconds on which it could collide.
         return start + 1 + last.through % 997
     }
 }

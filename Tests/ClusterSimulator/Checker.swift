@@ -10,7 +10,7 @@ internal import Vocabulary
 /// ``SlowCron`` computes the due times from the edits in commit order. Close to an edit's commit
 /// the expected result is ambiguous, so such times may or may not have a verdict.
 struct Checker {
-    /// One instant of a job.
+    /// One scheduled time of a job.
     struct Target {
         let instant: Instant
         /// It had to get a verdict.
@@ -51,7 +51,7 @@ struct Checker {
         for record in records { rows[record.key.job, default: []].append(record) }
         let waiting = model.waiting
         for uid in inspector.edits.keys.sorted() {
-            let account = JobEvidence(
+            let history = JobEvidence(
                 uid: uid,
                 edits: inspector.edits[uid] ?? [],
                 runs: rows[uid] ?? [],
@@ -59,19 +59,19 @@ struct Checker {
                 waiting: waiting.filter { $0.key.job == uid },
                 cursor: model.cursor(of: uid)
             )
-            guard let last = account.edits.last, let first = account.edits.first else { continue }
+            guard let last = history.edits.last, let first = history.edits.first else { continue }
             let isRepaired = world.repairing?.graph?.members[last.key.name] != nil
             if last.job?.spec.needsFlows == true || isRepaired { continue }
-            let targets = targets(of: account, from: first.createdAt)
-            checkVerdicts(account, targets)
-            checkOrigins(account, targets)
+            let targets = targets(of: history, from: first.createdAt)
+            checkVerdicts(history, targets)
+            checkOrigins(history, targets)
             if last.job != nil {
-                checkSkips(account, targets)
-                checkPunctuality(account, targets)
-                checkCursor(account, targets)
+                checkSkips(history, targets)
+                checkPunctuality(history, targets)
+                checkCursor(history, targets)
             }
-            checkEdits(account)
-            checkLaw(account)
+            checkEdits(history)
+            checkLaw(history)
         }
         checkOverlaps()
         checkFlows(rows)
@@ -92,21 +92,21 @@ struct Checker {
 
     // MARK: What was due
 
-    func targets(of account: JobEvidence, from created: Instant) -> [Target] {
+    func targets(of history: JobEvidence, from created: Instant) -> [Target] {
         var found: [Instant: Target] = [:]
-        for (index, editPeriod) in editPeriods(of: account.edits, from: created).enumerated() {
+        for (index, editPeriod) in editPeriods(of: history.edits, from: created).enumerated() {
             // Around its own end an edit may have been followed a little longer.
-            let through = min(end, doubtful(account.edits, index + 1)?.to ?? editPeriod.to)
+            let through = min(end, ambiguousSpan(history.edits, index + 1)?.to ?? editPeriod.to)
             let due = due(
                 editPeriod.spec,
-                of: account,
+                of: history,
                 after: editPeriod.from.unixMilliseconds,
                 through: max(through, editPeriod.to).unixMilliseconds
             )
             for milliseconds in due {
                 let instant = Instant(unixMilliseconds: milliseconds)
                 guard instant <= end else { break }
-                let isOwed = instant <= editPeriod.to && !isDoubtful(instant, account.edits)
+                let isOwed = instant <= editPeriod.to && !isAmbiguous(instant, history.edits)
                 if let other = found[instant], other.isOwed, !isOwed { continue }
                 let isPaused =
                     editPeriod.pause.map {
@@ -141,13 +141,14 @@ struct Checker {
         return editPeriods
     }
 
-    /// Around the edit of that number: claims under the one before may have gone ahead of it.
-    private func doubtful(
+    /// The times around the edit at `index` that may have been claimed under the edit before it.
+    private func ambiguousSpan(
         _ edits: [Inspector.Edit],
         _ index: Int
     ) -> (from: Instant, to: Instant)? {
         guard index < edits.count, index > 0 else { return nil }
         let edit = edits[index]
+        // The store accepts claims up to 500 ms ahead of its clock.
         let latest = edit.storeClock.advanced(by: .milliseconds(501))
         return (
             min(edit.declaredAt, edit.storeClock).advanced(by: .milliseconds(-1)),
@@ -155,58 +156,58 @@ struct Checker {
         )
     }
 
-    private func isDoubtful(_ instant: Instant, _ edits: [Inspector.Edit]) -> Bool {
+    private func isAmbiguous(_ instant: Instant, _ edits: [Inspector.Edit]) -> Bool {
         edits.indices.contains { index in
             if edits[index].hasForgottenEra, instant <= edits[index].storeClock { return true }
-            guard let zone = doubtful(edits, index) else { return false }
-            return zone.from < instant && instant <= zone.to
+            guard let span = ambiguousSpan(edits, index) else { return false }
+            return span.from < instant && instant <= span.to
         }
     }
 
     // MARK: Verdicts (I10, I11)
 
-    private func checkVerdicts(_ account: JobEvidence, _ targets: [Target]) {
-        guard let cursor = account.cursor, let created = account.edits.first?.createdAt else {
+    private func checkVerdicts(_ history: JobEvidence, _ targets: [Target]) {
+        guard let cursor = history.cursor, let created = history.edits.first?.createdAt else {
             return
         }
         var verdicts: [Instant: Int] = [:]
-        for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
+        for run in history.runs where run.key.attempt == 1 && !run.cause.isByHand {
             // A run that was given back too late is a skip.
             let time = run.key.scheduledTime
             if run.state == .returned,
-                account.skips.contains(where: { $0.through == time && $0.count == 1 })
+                history.skips.contains(where: { $0.through == time && $0.count == 1 })
             {
                 continue
             }
             verdicts[run.key.scheduledTime, default: 0] += 1
         }
-        for start in account.waiting where start.key.attempt == 1 && !start.cause.isByHand {
+        for start in history.waiting where start.key.attempt == 1 && !start.cause.isByHand {
             verdicts[start.key.scheduledTime, default: 0] += 1
         }
         for target in targets where target.instant > created {
             let instant = target.instant
-            let skips = account.skips.count { $0.from < instant && instant <= $0.through }
+            let skips = history.skips.count { $0.from < instant && instant <= $0.through }
             let count = verdicts[instant, default: 0] + skips
             if instant > cursor {
                 if count > 0 {
-                    report("I10", account.name, instant, "a verdict beyond the cursor \(cursor)")
+                    report("I10", history.name, instant, "a verdict beyond the cursor \(cursor)")
                 }
             } else if count == 0, target.isOwed {
-                report("I10", account.name, instant, "\(instant) has no verdict: a silent miss")
+                report("I10", history.name, instant, "\(instant) has no verdict: a silent miss")
             } else if count > 1 {
-                report("I10", account.name, instant, "\(instant) has \(count) verdicts")
+                report("I10", history.name, instant, "\(instant) has \(count) verdicts")
             }
         }
     }
 
     /// Nothing runs that no edit, person or earlier attempt has asked for.
-    private func checkOrigins(_ account: JobEvidence, _ targets: [Target]) {
+    private func checkOrigins(_ history: JobEvidence, _ targets: [Target]) {
         let due = Set(targets.map(\.instant))
         let attempts = Dictionary(
-            account.runs.map { ($0.key, $0) },
+            history.runs.map { ($0.key, $0) },
             uniquingKeysWith: { first, _ in first }
         )
-        for run in account.runs {
+        for run in history.runs {
             if run.key.attempt > 1 {
                 guard evidence.rollbacks == 0 else { continue }
                 let before = RunKey(
@@ -218,18 +219,18 @@ struct Checker {
                 if state == nil || state?.isOpen == true || state == .succeeded {
                     report(
                         "I11",
-                        account.name,
+                        history.name,
                         run.key.scheduledTime,
                         "\(run.key) follows \(state as Any)"
                     )
                 }
             } else if run.cause.isByHand {
                 guard !inspector.manual.contains(run.key) else { continue }
-                report("I11", account.name, run.key.scheduledTime, "nobody asked for \(run.key)")
+                report("I11", history.name, run.key.scheduledTime, "nobody asked for \(run.key)")
             } else if !due.contains(run.key.scheduledTime), evidence.rollbacks == 0 {
                 report(
                     "I11",
-                    account.name,
+                    history.name,
                     run.key.scheduledTime,
                     "\(run.key.scheduledTime) was never due"
                 )
@@ -237,11 +238,13 @@ struct Checker {
         }
     }
 
-    private func checkEdits(_ account: JobEvidence) {
-        guard let last = account.edits.last(where: \.isAcknowledged) else { return }
+    /// Checks that the store still has the last acknowledged edit, or a later one.
+    private func checkEdits(_ history: JobEvidence) {
+        guard let last = history.edits.last(where: \.isAcknowledged) else { return }
         let record = model.object(last.key)
-        if record.map({ $0.revision < last.revision }) ?? true {
-            report("I8", account.name, end, "the acknowledged \(last.revision) is gone")
+        let isKept = record.map { $0.revision >= last.revision } ?? false
+        if !isKept {
+            report("I8", history.name, end, "the acknowledged \(last.revision) is gone")
         }
     }
 }

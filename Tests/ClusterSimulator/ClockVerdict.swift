@@ -7,13 +7,14 @@
 /// measured offset is never larger than the true one. Here round trips take no time, so both are
 /// equal.
 struct ClockVerdict {
-    /// Further than this from the middle clock a node keeps out.
+    /// A node stops claiming when its clock is further than this from the median, in milliseconds.
     private static let limit: Int64 = 500
-    /// Once out, it keeps out until it is within this.
+    /// It resumes once its clock is within this.
     private static let returnLimit: Int64 = 400
 
     /// The clock is far off, and most others agree: its node is not expected to be on time.
     private(set) var isDoubtful = false
+    /// Whether the node has stopped claiming, also for want of a majority of clocks that agree.
     private var isFarOff = false
 
     /// `others`: how far each clock that the node sees is ahead of its own, in milliseconds.

@@ -40,7 +40,9 @@ package struct DiagnosisScenario {
     /// `backlog`: How many starts of another job wait, a multiple of 500.
     package init(seed: UInt64, backlog: Int = 0, mistake: Mistake? = nil) {
         var setup = Setup()
-        (setup.nodes, setup.slots) = (1 + Int(seed % 3), [2, 3, 8][Int(seed / 3 % 3)])
+        // Nine seeds in a row give every combination of these two.
+        setup.nodes = 1 + Int(seed % 3)
+        setup.slots = [2, 3, 8][Int(seed / 3 % 3)]
         setup.term = .seconds(60)
         setup.length = backlog > 0 ? .seconds(50) : .minutes(3)
         world = World(seed: seed, setup: setup, mutant: nil)
@@ -56,18 +58,20 @@ package struct DiagnosisScenario {
         var outcome = Outcome()
         world.onClaim = { items, outcomes in checkRefusals(items, outcomes, &outcome) }
         defer { world.onClaim = { _, _ in } }
-        var imminent: [PendingStartID: Int64] = [:]
+        var imminentSince: [PendingStartID: Int64] = [:]
         while outcome.violations.isEmpty, world.now < world.setup.length {
-            for _ in 0..<world.draw(0...2) { world.master?.pendingStart(world.pick(names)) }
+            for _ in 0..<world.draw(0...2) { world.master?.startByHand(world.pick(names)) }
+            // The job is deleted while it runs, so that a job that is gone holds the pool.
             if world.store.model.openRuns.contains(where: { $0.name.name == "doomed" }) {
                 world.master?.edit("doomed") { _, _ in nil }
             }
             world.run(until: world.now + .seconds(2))
-            checkWaits(&imminent, &outcome)
+            checkWaits(&imminentSince, &outcome)
         }
         return outcome
     }
 
+    /// Makes a job for each kind of obstacle, and returns those that are to be started by hand.
     private func makeJobs() -> [String] {
         func spec(_ seconds: Int64, _ change: (inout JobSpec) -> Void = { _ in }) -> JobSpec {
             var behaviour = TaskBehaviour()
@@ -123,7 +127,7 @@ package struct DiagnosisScenario {
         }
         // Tracking each of them until a node learns of it would take minutes.
         world.startWaits.noteReceived(of: world.store.model.waiting)
-        world.master?.pendingStart("doomed")
+        world.master?.startByHand("doomed")
     }
 
     // MARK: The diagnosis
@@ -131,12 +135,13 @@ package struct DiagnosisScenario {
     /// The diagnosis of the first start of each queue.
     private func diagnoses() -> [PendingStartID: Diagnosis] {
         let keys = (world.graph?.members.keys.sorted() ?? []).compactMap { world.master?.key($0) }
-        let read =
+        let visibleStarts =
             mistake == .oldestStartsOnly
             ? Set(world.store.model.waiting.prefix(1_000).map(\.id)) : nil
         var found: [PendingStartID: Diagnosis] = [:]
         for waits in world.waits(of: keys).map(withInjectedBug) {
-            for start in waits.store.starts where read?.contains(start.pendingStart.id) != false {
+            for start in waits.store.starts {
+                if let visibleStarts, !visibleStarts.contains(start.pendingStart.id) { continue }
                 found[start.pendingStart.id] = waits.diagnosis(of: .start(start.pendingStart))
             }
         }
@@ -191,7 +196,10 @@ package struct DiagnosisScenario {
         }
     }
 
-    private func checkWaits(_ imminent: inout [PendingStartID: Int64], _ outcome: inout Outcome) {
+    private func checkWaits(
+        _ imminentSince: inout [PendingStartID: Int64],
+        _ outcome: inout Outcome
+    ) {
         let found = diagnoses()
         let diagnosed = Set(found.values.compactMap(\.start?.queue))
         for start in world.store.model.waiting where !diagnosed.contains(start.queue) {
@@ -201,12 +209,12 @@ package struct DiagnosisScenario {
             )
             return
         }
-        imminent = found.filter(\.value.isImminent).mapValues {
-            $0.start.flatMap { imminent[$0.id] } ?? world.now
+        imminentSince = found.filter(\.value.isImminent).mapValues {
+            $0.start.flatMap { imminentSince[$0.id] } ?? world.now
         }
         for (id, wait) in found.sorted(by: { $0.key < $1.key }) {
             if !isTrue(wait) { report("D2", wait, "waits", &outcome) }
-            if world.now - (imminent[id] ?? world.now) >= .seconds(10) {
+            if world.now - (imminentSince[id] ?? world.now) >= .seconds(10) {
                 report("D3", wait, "is not tried", &outcome)
             }
             outcome.confirmed.insert(wait.reason.code)
@@ -235,7 +243,7 @@ package struct DiagnosisScenario {
         func waiting(_ job: String) -> [PendingStart] {
             world.store.model.waiting.filter { $0.name.name == job }
         }
-        func all(_ job: String) -> [RunRecord] {
+        func allRuns(_ job: String) -> [RunRecord] {
             world.store.model.runs.filter { $0.name.name == job }
         }
         let name = start.name.name
@@ -251,9 +259,9 @@ package struct DiagnosisScenario {
         case .refused(.fullPool(let pool, let limit)): runs(inPool: pool).count >= limit
         case .refused(.reservedPool):
             ["pooled", "doomed", "urgent"].contains { $0 != name && !waiting($0).isEmpty }
-        case .refused(.poolRate): all("paced").contains { $0.claimedAt + .seconds(60) >= now }
+        case .refused(.poolRate): allRuns("paced").contains { $0.claimedAt + .seconds(60) >= now }
         case .refused(.cooldown(let end)):
-            all(name).contains { $0.finishedAt?.advanced(by: .seconds(30)) == end }
+            allRuns(name).contains { $0.finishedAt?.advanced(by: .seconds(30)) == end }
         case .refused(.busyChain(let time)):
             (open.filter { ["first", "second"].contains($0.name.name) }.map(\.key)
                 + waiting("second").map(\.key))

@@ -28,6 +28,8 @@ final class Evidence {
         let session: SessionID?
         let at: Int64
         var endedAt: Int64?
+
+        func hasEnded(by time: Int64) -> Bool { endedAt.map { $0 <= time } ?? false }
     }
 
     struct TimeSpan {
@@ -41,16 +43,17 @@ final class Evidence {
     private(set) var starts: [Start] = []
     private var startPlaces: [RunID: Int] = [:]
     var tasks: [RunID: SimulatedTask] = [:]
-    private var hosts: [Int: [SimulatedTask]] = [:]
+    private var tasksByHost: [Int: [SimulatedTask]] = [:]
     /// The digest of what a node was about to run, and whether it was paused right before.
     var bodies: [RunID: (digest: Digest, isStopped: Bool)] = [:]
     /// Records that pruning took out.
     private(set) var archived: [RunRecord] = []
+    /// Whether the time of faults is over.
     var isHealing = false
 
     /// Faults of the store, or of all nodes.
-    private(set) var common: [TimeSpan] = []
-    private var single: [Int: [TimeSpan]] = [:]
+    private(set) var clusterFaults: [TimeSpan] = []
+    private var nodeFaults: [Int: [TimeSpan]] = [:]
     /// Since when most clocks have been wrong alike.
     private var misledSince: Int64?
     /// Since when a node's clock has been one that keeps out of the race.
@@ -85,7 +88,7 @@ final class Evidence {
         let node = world.nodes[task.host]
         tasks[grant.run] = task
         world.judge?.taskBegan(order)
-        hosts[task.host, default: []].append(task)
+        tasksByHost[task.host, default: []].append(task)
         if let key = grant.cause.timer { return world.timerClients?.started(grant, of: key) ?? () }
         let start = Start(
             run: grant.run,
@@ -109,11 +112,12 @@ final class Evidence {
     }
 
     func living(on host: Int) -> [SimulatedTask] {
-        let living = (hosts[host] ?? []).filter(\.isAlive)
-        hosts[host] = living
+        let living = (tasksByHost[host] ?? []).filter(\.isAlive)
+        tasksByHost[host] = living
         return living
     }
 
+    /// Saves those of the records `before` a pruning that `store` no longer has.
     func archive(_ before: [RunRecord], keptBy store: ModelStore) {
         archived += before.filter { store.run($0.id) == nil }
     }
@@ -127,8 +131,8 @@ final class Evidence {
     /// Records a fault of `node`, or of all nodes if it is `nil`.
     func trouble(_ node: Int?, from: Int64, to: Int64) {
         let stretch = TimeSpan(from: from, to: to)
-        guard let node else { return common.append(stretch) }
-        single[node, default: []].append(stretch)
+        guard let node else { return clusterFaults.append(stretch) }
+        nodeFaults[node, default: []].append(stretch)
     }
 
     /// Records whether most clocks are wrong in the same way, which counts as a fault of all nodes.
@@ -142,7 +146,7 @@ final class Evidence {
     }
 
     /// Takes note of whether the clock of `node` is one that keeps it out of the race.
-    func doubt(_ node: Int, _ isDoubtful: Bool, at now: Int64) {
+    func noteClock(_ node: Int, isDoubtful: Bool, at now: Int64) {
         if isDoubtful {
             doubtfulSince[node] = doubtfulSince[node] ?? now
         } else if let since = doubtfulSince.removeValue(forKey: node) {
@@ -150,12 +154,14 @@ final class Evidence {
         }
     }
 
+    /// Whether `node` had no fault of its own between `from` and `to`.
     func isCalm(_ node: Int, _ from: Int64, _ to: Int64) -> Bool {
         if let since = doubtfulSince[node], since <= to { return false }
-        return !(single[node] ?? []).contains { $0.touches(from, to) }
+        return !(nodeFaults[node] ?? []).contains { $0.touches(from, to) }
     }
 
+    /// Whether no fault of the store or of all nodes lay between `from` and `to`.
     func isCalmForAll(_ from: Int64, _ to: Int64) -> Bool {
-        !common.contains { $0.touches(from, to) }
+        !clusterFaults.contains { $0.touches(from, to) }
     }
 }

@@ -22,12 +22,13 @@ final class FaultInjector {
         for trouble in world.setup.troubles { plan(trouble) }
     }
 
+    /// Sets up the part of a fault that lasts from the beginning.
     private func prepare(_ trouble: Trouble) {
         switch trouble {
         case .calls:
-            world.store.refused = world.pick([0, 1, 5])
-            world.store.unknownBefore = world.pick([0, 1, 5])
-            world.store.unknownAfter = world.pick([1, 3, 10])
+            world.store.refusedPercent = world.pick([0, 1, 5])
+            world.store.lostRequestPercent = world.pick([0, 1, 5])
+            world.store.lostAnswerPercent = world.pick([1, 3, 10])
             world.evidence.trouble(nil, from: 0, to: end + recovery)
         case .slowStore:
             world.store.latency = 1...world.pick([50, 400])
@@ -67,8 +68,8 @@ final class FaultInjector {
 
     private var anyNode: SimulatedNode { world.pick(world.nodes) }
 
-    /// Mostly about as long as matters to sessions, seldom many times that.
-    private var length: Int64 {
+    /// Draws the length of a fault: below a session's term, around it, or up to six times as long.
+    private func drawLength() -> Int64 {
         let term = world.setup.term
         return world.pick([
             world.draw(100...term / 2), world.draw(term / 2...term * 2),
@@ -76,7 +77,9 @@ final class FaultInjector {
         ])
     }
 
-    private func note(_ node: SimulatedNode?, _ length: Int64) {
+    /// Tells the checks that `node`, or every node if it is `nil`, may be late for `length` and its
+    /// recovery.
+    private func recordFault(_ node: SimulatedNode?, _ length: Int64) {
         world.evidence.trouble(node?.index, from: world.now, to: world.now + length + recovery)
     }
 
@@ -84,34 +87,34 @@ final class FaultInjector {
         switch trouble {
         case .crash, .power, .disk: kill(trouble)
         case .pause, .suspend:
-            let (node, length) = (anyNode, length)
-            note(node, length)
+            let (node, length) = (anyNode, drawLength())
+            recordFault(node, length)
             node.freeze(for: length, withTasks: trouble == .suspend)
         case .leave:
-            let (node, length) = (anyNode, length)
-            note(node, length + 30_000)
+            let (node, length) = (anyNode, drawLength())
+            recordFault(node, length + 30_000)
             node.leave()
             world.after(length + 31_000, "return") { node.start() }
-        case .cutStore: cut(\.cutFromStore, marks: true)
+        case .cutStore: cut(\.cutFromStore, excusesLateness: true)
         case .outages: causeOutage()
-        case .cutPeers: cut(\.cutFromPeers, marks: false)
+        case .cutPeers: cut(\.cutFromPeers, excusesLateness: false)
         case .clock: setClock(anyNode, error: world.draw(-400...400))
         case .wildClock:
-            let (node, length) = (anyNode, length)
+            let (node, length) = (anyNode, drawLength())
             let error: Int64 = world.pick([.seconds(2), .minutes(5), .hours(1), .hours(30)])
             setClock(node, error: world.draw(0...1) == 0 ? error : -error)
             world.after(length * 2, "set") { [unowned self] in setClock(node, error: 0) }
-            note(node, length * 2)
+            recordFault(node, length * 2)
         case .flows, .quickRetries, .alerts, .repairs, .timers, .settings: break
         case .masterClock:
-            let length = length * 2
+            let length = drawLength() * 2
             let error: Int64 = world.pick([.seconds(2), .seconds(8), .hours(1), .hours(30)])
             setMasterClock(error: world.draw(0...1) == 0 ? error : -error)
             world.after(length, "set") { [unowned self] in setMasterClock(error: 0) }
         case .storeClock: setStoreClock()
         case .forgery: forge()
         case .prune:
-            world.send(.prune(StoreRetention()), from: -1) { _ in }
+            world.send(.prune(StoreRetention()), from: World.masterIndex) { _ in }
         case .blackout: blackOut()
         case .calls, .slowStore, .storeAway, .storeRestart, .failover, .rollback:
             injectStoreFault(trouble)
@@ -120,22 +123,22 @@ final class FaultInjector {
     }
 
     private func kill(_ trouble: Trouble) {
-        let (node, length) = (anyNode, length)
-        note(node, length)
+        let (node, length) = (anyNode, drawLength())
+        recordFault(node, length)
         if trouble == .power { node.losePower() } else { node.crash() }
         if trouble == .disk { node.disk = SimulatedNode.Disk() }
         world.after(length, "restart") { node.start() }
     }
 
-    private func cut(_ ways: WritableKeyPath<Network, Set<Int>>, marks: Bool) {
-        let (node, length) = (anyNode, length)
-        if marks { note(node, length) }
+    private func cut(_ cutNodes: WritableKeyPath<Network, Set<Int>>, excusesLateness: Bool) {
+        let (node, length) = (anyNode, drawLength())
+        if excusesLateness { recordFault(node, length) }
         world.logLine("\(node.name) is cut off")
-        world.network[keyPath: ways].insert(node.index)
+        world.network[keyPath: cutNodes].insert(node.index)
         world.announceMembers()
         world.after(length, "mend") { [unowned self] in
             world.logLine("\(node.name) is not cut off any more")
-            world.network[keyPath: ways].remove(node.index)
+            world.network[keyPath: cutNodes].remove(node.index)
             world.announceMembers()
             world.pulse()
         }
@@ -154,7 +157,7 @@ final class FaultInjector {
 
     private func setStoreClock() {
         world.store.clockError = world.draw(-2_000...2_000)
-        note(nil, 0)
+        recordFault(nil, 0)
         world.evidence.trouble(nil, from: world.now, to: end + recovery)
     }
 
@@ -162,7 +165,7 @@ final class FaultInjector {
         guard let master = world.master, let name = master.names.randomElement(using: &world.chance)
         else { return }
         let node = anyNode
-        note(node, .minutes(2))
+        recordFault(node, .minutes(2))
         node.forge(master.key(name))
         world.after(world.draw(.seconds(1)...Int64.minutes(2)), "mend") { [unowned self] in
             if let record = world.store.model.object(master.key(name)) { node.fix(record) }
@@ -173,7 +176,7 @@ final class FaultInjector {
     private func blackOut() {
         let length = world.draw(.minutes(30)...Int64.hours(26))
         world.logLine("everything is down for \(length / 60_000) minutes")
-        note(nil, length)
+        recordFault(nil, length)
         world.evidence.blackout += length
         world.master?.isIdle = true
         for node in world.nodes { node.losePower() }
@@ -188,13 +191,13 @@ final class FaultInjector {
     /// The store is unavailable to all nodes, or to all but one, which may be new to the others.
     private func causeOutage() {
         guard world.now >= outageEnd else { return }
-        let (term, odd) = (world.setup.term, anyNode)
+        let (term, spared) = (world.setup.term, anyNode)
         let length = world.draw(term...world.pick([term * 4, .minutes(4), .minutes(8)]))
         outageEnd = world.now + term * 4 + length + .minutes(7) + recovery
         world.evidence.trouble(nil, from: world.now, to: outageEnd)
         func cutOthers() {
-            world.logLine("all but \(odd.name) are cut off for \(length) ms")
-            let others = Set(world.nodes.map(\.index)).subtracting([odd.index])
+            world.logLine("all but \(spared.name) are cut off for \(length) ms")
+            let others = Set(world.nodes.map(\.index)).subtracting([spared.index])
             world.network.cutFromStore.formUnion(others)
             world.after(length, "mend") { [unowned world] in
                 world.network.cutFromStore.subtract(others)
@@ -212,26 +215,26 @@ final class FaultInjector {
             world.restartStore(for: length)
         case 1: cutOthers()
         default:
-            odd.losePower()
-            odd.disk = SimulatedNode.Disk()
+            spared.losePower()
+            spared.disk = SimulatedNode.Disk()
             world.after(term * 4, "newcomer") { [unowned self] in
                 guard !world.evidence.isHealing else { return }
                 cutOthers()
-                odd.start()
+                spared.start()
             }
         }
     }
 
     private func injectStoreFault(_ trouble: Trouble) {
-        let length: Int64 = length
+        let length = drawLength()
         switch trouble {
         case .slowStore:
             world.store.stalledUntil = world.now + length / 2
-            note(nil, length)
+            recordFault(nil, length)
         case .storeAway, .storeRestart:
             let brief: Int64 = world.draw(200...5_000)
             let time = trouble == .storeAway ? length : brief
-            note(nil, time)
+            recordFault(nil, time)
             world.logLine("the store is away for \(time) ms")
             world.restartStore(for: time)
         case .failover: failOver()
@@ -242,14 +245,14 @@ final class FaultInjector {
 
     /// Acknowledgements are delayed for a while; then unacknowledged writes may be lost.
     private func failOver() {
-        guard world.store.certain == nil else { return }
-        world.store.certain = (world.store.model, world.now)
+        guard world.store.durableState == nil else { return }
+        world.store.durableState = (world.store.model, world.now)
         let pruned = world.evidence.archived.count
         let length: Int64 = world.draw(50...4_000)
-        note(nil, length + 2_000)
+        recordFault(nil, length + 2_000)
         world.after(length, "failover") { [unowned self] in
-            guard let certain = world.store.certain else { return }
-            world.store.certain = nil
+            guard let certain = world.store.durableState else { return }
+            world.store.durableState = nil
             guard world.draw(0...2) > 0 else { return }
             world.logLine("the store fails over and loses what it had not acknowledged")
             world.store.model = certain.model
@@ -261,11 +264,11 @@ final class FaultInjector {
 
     /// A backup is restored; an operator accepts it once a node has refused it.
     private func rollBack() {
-        guard world.store.certain == nil else { return }
+        guard world.store.durableState == nil else { return }
         let kept = (model: world.store.model, at: world.now)
         let pruned = world.evidence.archived.count
         world.after(world.draw(.seconds(5)...Int64.minutes(10)), "restore") { [unowned self] in
-            guard world.store.certain == nil, !world.evidence.isHealing else { return }
+            guard world.store.durableState == nil, !world.evidence.isHealing else { return }
             let away: Int64 = world.draw(500...8_000)
             // What was decided since then is open once more.
             let end = world.now + away + .minutes(3) + recovery
@@ -285,20 +288,20 @@ final class FaultInjector {
     }
 
     /// Paused nodes refuse it only when they resume, so the operator checks again.
-    private func acceptIfRefused(since lastLook: Int64, looks: Int = 10) {
+    private func acceptIfRefused(since lastCheck: Int64, checksLeft: Int = 10) {
         guard world.nodes.contains(where: \.refusesStore) else {
-            guard looks > 0, !world.evidence.isHealing else { return }
+            guard checksLeft > 0, !world.evidence.isHealing else { return }
             return world.after(.minutes(1), "accept") { [unowned self, now = world.now] in
-                acceptIfRefused(since: now, looks: looks - 1)
+                acceptIfRefused(since: now, checksLeft: checksLeft - 1)
             }
         }
         world.logLine("the restored store is accepted")
-        world.evidence.trouble(nil, from: lastLook, to: world.now + recovery)
+        world.evidence.trouble(nil, from: lastCheck, to: world.now + recovery)
         accept()
     }
 
     private func accept() {
-        world.send(.accept, from: -1) { [unowned self] reply in
+        world.send(.accept, from: World.masterIndex) { [unowned self] reply in
             if case .failed = reply { world.after(1_000, "accept") { [unowned self] in accept() } }
         }
     }
@@ -315,8 +318,11 @@ final class FaultInjector {
         world.store.isAway = false
         world.store.stalledUntil = 0
         world.store.latency = 1...12
-        (world.store.refused, world.store.unknownBefore, world.store.unknownAfter) = (0, 0, 0)
-        world.store.certain = nil
+        (
+            world.store.refusedPercent, world.store.lostRequestPercent,
+            world.store.lostAnswerPercent
+        ) = (0, 0, 0)
+        world.store.durableState = nil
         world.store.clockError = 0
         world.setup.slots = 50
         for node in world.nodes {

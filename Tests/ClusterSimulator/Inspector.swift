@@ -39,10 +39,12 @@ struct Inspector {
         var acknowledgedAt: Int64?
         var isAcknowledged: Bool { acknowledgedAt != nil }
         var isForgotten = false
-        /// Where the cursor stood although the oldest era was dropped after it.
+        /// Whether the job's eras were full while its cursor was still before the end of the
+        /// oldest, so that a schedule which it still needed may have been dropped.
         let hasForgottenEra: Bool
     }
 
+    /// A cursor has moved `to` a scheduled time, `at` a true time.
     struct Move {
         let to: Instant
         let at: Int64
@@ -59,9 +61,9 @@ struct Inspector {
     private var wonRequests: [RequestID: Int64] = [:]
     private var fences: [UID: FencingToken] = [:]
     private var cursors: [UID: Instant] = [:]
-    private var open: [UID: Int] = [:]
-    private var live: [String: SessionID] = [:]
-    private var known: Set<SessionID> = []
+    private var openCounts: [UID: Int] = [:]
+    private var sessionsByNode: [String: SessionID] = [:]
+    private var issuedSessions: Set<SessionID> = []
     /// When each session was renewed, the last few times.
     private var beats: [SessionID: [Int64]] = [:]
     private(set) var endedByOperator: Set<SessionID> = []
@@ -80,29 +82,30 @@ struct Inspector {
     // MARK: Sessions (I12)
 
     mutating func opened(_ session: SessionID, _ node: NodeName, _ world: World) {
-        if !known.insert(session).inserted {
+        if !issuedSessions.insert(session).inserted {
             report("I12", node.text, "\(session) was given out before", world)
         }
-        if let other = live[node.text], world.store.model.isLive(other), other != session {
+        if let other = sessionsByNode[node.text], world.store.model.isLive(other), other != session
+        {
             report("I12", node.text, "\(session) beside \(other)", world)
         }
-        live[node.text] = session
+        sessionsByNode[node.text] = session
         beats[session] = [world.now]
     }
 
     mutating func renewed(_ session: SessionID, _ world: World) {
         world.evidence.renewals += 1
         beats[session] = (beats[session] ?? []).suffix(20) + [world.now]
-        // Half a second is more than any answer takes, and less than any renewal.
     }
 
     /// A session may only be declared dead that has not moved for 1.2 terms of the fastest clock.
     mutating func expired(_ session: SessionID, observed beat: Beat, _ world: World) {
-        let rest = world.now - (beats[session]?.last ?? 0)
-        let least = world.setup.term * 12 / 10 * 8 / 10 - 50
+        let silence = world.now - (beats[session]?.last ?? 0)
+        // The fastest clock needs over 0.8 of the true time; 50 ms are a margin.
+        let shortestSilence = world.setup.term * 12 / 10 * 8 / 10 - 50
         let isGone = world.store.model.sessions.first { $0.id == session }?.isGone == true
-        if rest < least, !isGone {
-            report("I12", "\(session)", "declared dead \(rest) ms after it was renewed", world)
+        if silence < shortestSilence, !isGone {
+            report("I12", "\(session)", "declared dead \(silence) ms after it was renewed", world)
         }
     }
 
@@ -194,7 +197,7 @@ struct Inspector {
         if !world.store.model.isLive(session) {
             report("I2", "\(session)", "a dead session has claimed", world)
         }
-        let told = world.nodes[sender].toldWrites
+        let told = world.nodes[sender].highestWriteCount
         let head = world.store.model.identity(at: world.storeClock)
         if told.epoch == head.head.revision.epoch, told.writes > head.writes {
             let text =
@@ -230,6 +233,7 @@ struct Inspector {
         if !isLegal { report("I17", name, "\(catchUps) runs to catch up", world) }
     }
 
+    /// Records a granted run, and checks its fence, its key and the limits of its job and pool.
     private mutating func take(
         _ grant: Grant,
         under item: ClaimItem,
@@ -248,7 +252,7 @@ struct Inspector {
             report("I1", name, "\(grant.key) is claimed as \(other) and \(grant.run)", world)
         }
         runsOfKeys[grant.key] = grant.run
-        open[item.job, default: 0] += 1
+        openCounts[item.job, default: 0] += 1
         let capacity =
             switch edit.job?.spec.overlap {
             case .allow(let limit)?: limit ?? .max
@@ -258,8 +262,13 @@ struct Inspector {
         if edit.job?.spec.flow.pool != nil, world.poolUse > World.poolLimit {
             report("F4", name, "its pool has \(world.poolUse) runs", world)
         }
-        if open[item.job, default: 0] > capacity, !grant.cause.isShard {
-            report("I9", name, "\(open[item.job, default: 0]) open runs of \(capacity)", world)
+        if openCounts[item.job, default: 0] > capacity, !grant.cause.isShard {
+            report(
+                "I9",
+                name,
+                "\(openCounts[item.job, default: 0]) open runs of \(capacity)",
+                world
+            )
         }
         claimed[grant.run] = Claimed(record: record, digest: edit.digest, at: world.now)
     }
@@ -343,7 +352,7 @@ struct Inspector {
         guard let claim = claimed[run], claim.state.isOpen else { return }
         claimed[run]?.state = state
         claimed[run]?.closedAt = world.now
-        open[claim.record.key.job, default: 0] -= 1
+        openCounts[claim.record.key.job, default: 0] -= 1
     }
 
     // MARK: Starts (I2, I3, I4, I7, I13, I15)
@@ -382,8 +391,8 @@ struct Inspector {
             !endedByOperator.contains(session), !claim.isForgotten
         else { return }
         let reading = node.clock.boot(at: world.now)
-        if reading > node.provenUntil {
-            let text = "started \(reading - node.provenUntil) ms after trust had ended"
+        if reading > node.trustDeadline {
+            let text = "started \(reading - node.trustDeadline) ms after trust had ended"
             report("I7", start.name, text, world)
         }
         if !world.store.model.isLive(session) {
@@ -402,6 +411,8 @@ struct Inspector {
             shard: start.key.shard
         )
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
+        // Only a job that repeats nothing, and that nobody has edited or repaired, starts only
+        // once.
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,
             startsOfInstants[whole, default: 0] > 1, world.evidence.rollbacks == 0,
@@ -432,8 +443,8 @@ struct Inspector {
                 startsOfInstants[key] = nil
             }
         }
-        open = [:]
-        for run in model.openRuns { open[run.key.job, default: 0] += 1 }
+        openCounts = [:]
+        for run in model.openRuns { openCounts[run.key.job, default: 0] += 1 }
         fences = [:]
         for run in model.runs {
             fences[run.key.job] = max(fences[run.key.job] ?? run.fence, run.fence)
@@ -446,9 +457,9 @@ struct Inspector {
         // The last renewals are lost: either they were not acknowledged, or all nodes learn of the
         // loss.
         for session in beats.keys { beats[session]?.removeAll { $0 > time } }
-        known = known.filter { id in model.sessions.contains { $0.id == id } }
+        issuedSessions = issuedSessions.filter { id in model.sessions.contains { $0.id == id } }
         // Another node may be given a forgotten number.
-        live = live.filter { [known] in known.contains($1) }
+        sessionsByNode = sessionsByNode.filter { [issuedSessions] in issuedSessions.contains($1) }
     }
 
     mutating func accepted(_ world: World) {

@@ -18,10 +18,10 @@ final class Judge {
     private unowned let world: World
     /// When each piece that is not done was due.
     private var owed: [Work: Int64] = [.scheduled: Judge.period]
-    private var shards: Set<Int> = []
+    private var begunShards: Set<Int> = []
     /// The long tasks that it has seen begin, and not end.
     private var runsToKill: [RunID] = []
-    private var orders = 0
+    private var timerCount = 0
     private(set) var doneCount = 0
 
     init(_ world: World) {
@@ -59,17 +59,22 @@ final class Judge {
         world.master?.create(world.graph)
         world.after(Self.period, "judge") { [unowned self] in
             for _ in 1...6 {
-                for name in ["queued", "pooled"] { self.world.master?.pendingStart(name) }
+                for name in ["queued", "pooled"] { self.world.master?.startByHand(name) }
             }
             keepOrdering()
         }
     }
 
+    /// The work that has been due for at least `limit` milliseconds.
     func work(overdueBy limit: Int64) -> [Work] {
         let hadRuns = !runsToKill.isEmpty
         runsToKill.removeAll { world.evidence.tasks[$0]?.isAlive == false }
+        // A kill is done once all of its tasks have ended.
         if hadRuns, runsToKill.isEmpty { owed[.killed] = nil }
-        return Work.allCases.filter { world.now - (owed[$0] ?? world.now) >= limit }
+        return Work.allCases.filter { work in
+            let dueAt = owed[work] ?? world.now
+            return world.now - dueAt >= limit
+        }
     }
 
     func isMeantToFail(_ order: RunOrder) -> Bool {
@@ -82,9 +87,9 @@ final class Judge {
         if isMeantToFail(order) { owed[.retried] = world.now + .seconds(2) }
         guard let work = Work(rawValue: order.name.name), !isMeantToFail(order) else { return }
         if work == .sharded {
-            shards.insert(order.grant.key.shard.index)
-            guard shards.count == 2 else { return }
-            shards = []
+            begunShards.insert(order.grant.key.shard.index)
+            guard begunShards.count == 2 else { return }
+            begunShards = []
         }
         doneCount += 1
         owed[work] = work == .scheduled ? world.now + Self.period : nil
@@ -97,7 +102,7 @@ final class Judge {
             grace: .zero,
             requestedAt: world.storeClock
         )
-        world.send(.kill(kill), from: -1) { _ in }
+        world.send(.kill(kill), from: World.masterIndex) { _ in }
         runsToKill.append(kill.run)
         owed[work] = world.now
     }
@@ -108,7 +113,7 @@ final class Judge {
             if work == .timed {
                 setTimer()
             } else {
-                world.master?.pendingStart(work == .follower ? "first" : work.rawValue)
+                world.master?.startByHand(work == .follower ? "first" : work.rawValue)
             }
         }
         world.after(world.draw(1...Self.period), "judge") { [unowned self] in keepOrdering() }
@@ -118,10 +123,10 @@ final class Judge {
         guard let key = world.master?.key(Work.timed.rawValue),
             let job = world.store.model.object(key)
         else { return }
-        orders += 1
+        timerCount += 1
         let change = TimerChange(
-            .set(TimerSetting(.after(.seconds(2)), requestToken: UInt64(orders))),
-            TimerKey("timer-\(orders)")
+            .set(TimerSetting(.after(.seconds(2)), requestToken: UInt64(timerCount))),
+            TimerKey("timer-\(timerCount)")
         )
         let order = TimerOrder(
             .change([change], revision: job.revision, capacity: .max),
@@ -134,6 +139,6 @@ final class Judge {
                 from: nil
             )
         }
-        world.send(request, from: -1) { _ in }
+        world.send(request, from: World.masterIndex) { _ in }
     }
 }

@@ -69,16 +69,13 @@ package enum MutationGate {
     ) -> Detection? {
         let seeds = 1...(limit ?? bound(of: mutant))
         for seed in seeds.filter({ $0 == first }) + seeds.filter({ $0 != first }) {
-            let hasAlerts = needed(for: mutant).contains(.alerts)
-            let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
-                .troubles
-                // Most other faults would excuse the overlap.
-                .filter { _ in mutant != .outageEndsNone && !needed(for: mutant).contains(.outages)
-                }
-            let troubles = Trouble.allCases.filter {
-                drawn.contains($0) && ![.blackout, .flows, .quickRetries].contains($0)
-                    || needed(for: mutant).contains($0)
-            }
+            let needed = Self.needed(for: mutant)
+            let plain = needed.contains(.alerts) ? .withAlerts(seed: seed) : Scenario(seed: seed)
+            // These mutants show in outages, where most other faults would excuse what they do.
+            let needsNoOtherFault = mutant == .outageEndsNone || needed.contains(.outages)
+            let leftOut: [Trouble] = [.blackout, .flows, .quickRetries]
+            let drawn = needsNoOtherFault ? [] : plain.troubles.filter { !leftOut.contains($0) }
+            let troubles = Trouble.allCases.filter { drawn.contains($0) || needed.contains($0) }
             let outcome = Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: 1).run()
             guard let violation = outcome.violations.first else { continue }
             // It must be the mistake that was noticed, and nothing else.

@@ -18,7 +18,7 @@ struct Network {
 }
 
 extension World {
-    /// Carries something to `node`, or not, or twice.
+    /// Sends a message, which does `run` on `node`; the network may lose or duplicate it.
     func carry(
         from sender: Int,
         to node: SimulatedNode,
@@ -44,9 +44,10 @@ extension World {
             node.isUp && !node.isFrozen && !network.cutFromPeers.contains(node.index)
         }.map { $0.clock.error(at: now) }
         let wrong = errors.filter { abs($0) > 500 }
-        let most = wrong.map { one in wrong.count { abs($0 - one) <= 1_000 } }.max() ?? 0
+        let largestAgreeingGroup =
+            wrong.map { one in wrong.count { abs($0 - one) <= 1_000 } }.max() ?? 0
         evidence.noteClockMajority(
-            2 * most > errors.count,
+            2 * largestAgreeingGroup > errors.count,
             at: now,
             recovery: setup.term * 3 + 5_000
         )
@@ -58,9 +59,9 @@ extension World {
         after(delay, on: node, "members") { [unowned self, unowned node] in
             node.learnMembers(
                 nodes.filter { other in
-                    other === node
-                        || other.isUp && !other.isFrozen && !other.isLeaving
-                            && network.connects(node.index, other.index)
+                    let isActive = other.isUp && !other.isFrozen && !other.isLeaving
+                    let isVisible = isActive && network.connects(node.index, other.index)
+                    return other === node || isVisible
                 }
             )
             node.lookAtClock()

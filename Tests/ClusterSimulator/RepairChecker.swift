@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Tracks attempts independently, and never reads the store's steps.
 struct RepairChecker {
     /// One job at one instant.
-    private struct Place: Hashable {
+    private struct Step: Hashable {
         let job: String
         let instant: Instant
     }
@@ -35,9 +35,9 @@ struct RepairChecker {
     /// When the late success of a lost run has taken the place of its repetition.
     var lateSuccesses: [RunID: Int64] = [:]
     private unowned let world: World
-    private var attempts: [Place: [Attempt]] = [:]
+    private var attempts: [Step: [Attempt]] = [:]
     /// When a next attempt was last ordered.
-    private var orders: [Place: Int64] = [:]
+    private var orders: [Step: Int64] = [:]
     /// For each backfilled instant, the last one that must have left the chain before it begins.
     private var backfills: [Instant: Instant] = [:]
     private var lastClaim: Int64 = 0
@@ -45,7 +45,7 @@ struct RepairChecker {
     init(_ world: World) { self.world = world }
 
     mutating func ordered(_ job: String, _ instant: Instant) {
-        orders[Place(job: job, instant: instant)] = world.now
+        orders[Step(job: job, instant: instant)] = world.now
     }
 
     mutating func backfilled(_ instants: [Instant], isParallel: Bool) {
@@ -54,18 +54,18 @@ struct RepairChecker {
     }
 
     mutating func marked(_ record: RunRecord) {
-        let place = Place(job: record.name.name, instant: record.key.scheduledTime)
-        attempts[place, default: []].append(Attempt(record: record, at: world.now))
+        let step = Step(job: record.name.name, instant: record.key.scheduledTime)
+        attempts[step, default: []].append(Attempt(record: record, at: world.now))
     }
 
-    private func report(_ rule: String, _ place: Place, _ text: String) {
+    private func report(_ rule: String, _ step: Step, _ text: String) {
         // A store that was rolled back has lost steps, and reports that by other means.
         guard world.evidence.rollbacks == 0 else { return }
-        world.evidence.report(rule, at: world.now, place.job, "at \(place.instant) \(text)")
+        world.evidence.report(rule, at: world.now, step.job, "at \(step.instant) \(text)")
     }
 
-    private func lastAttempts(_ place: Place) -> LastAttempts? {
-        guard let all = attempts[place], let newest = all.last else { return nil }
+    private func lastAttempts(_ step: Step) -> LastAttempts? {
+        guard let all = attempts[step], let newest = all.last else { return nil }
         guard !newest.record.values.isMarkedOutcome else {
             return LastAttempts(states: [newest.record.state], newest: newest, endedAt: newest.at)
         }
@@ -79,9 +79,9 @@ struct RepairChecker {
     }
 
     /// What runs in the chain, and what waits for a node.
-    private func work(in graph: JobGraph) -> (open: [Place], waiting: [PendingStart]) {
+    private func work(in graph: JobGraph) -> (open: [Step], waiting: [PendingStart]) {
         let model = world.store.model
-        let open = model.openRuns.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
+        let open = model.openRuns.map { Step(job: $0.name.name, instant: $0.key.scheduledTime) }
         return (
             open.filter { graph.members[$0.job] != nil },
             model.waiting.filter { graph.members[$0.name.name] != nil }
@@ -92,17 +92,19 @@ struct RepairChecker {
 
     mutating func claimed(_ run: RunRecord, in graph: JobGraph, isSerial: Bool) {
         guard let job = graph.members[run.name.name]?.job else { return }
-        let place = Place(job: run.name.name, instant: run.key.scheduledTime)
-        guard attempts[place]?.contains(where: { $0.record.id == run.id }) != true else { return }
+        let step = Step(job: run.name.name, instant: run.key.scheduledTime)
+        guard attempts[step]?.contains(where: { $0.record.id == run.id }) != true else { return }
         let (open, waiting) = work(in: graph)
         if run.cause == .after {
             let busy =
-                open + waiting.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
+                open + waiting.map { Step(job: $0.name.name, instant: $0.key.scheduledTime) }
             for (need, end) in job.spec.flow.after.sorted(by: { $0.key < $1.key }) {
-                check(run, at: place, after: need, end, busy: Set(busy))
+                check(run, at: step, after: need, end, busy: Set(busy))
             }
         }
-        let ofBackfill = run.cause.isBackfill ? backfills[place.instant] : nil
+        let ofBackfill = run.cause.isBackfill ? backfills[step.instant] : nil
+        // Scheduled times up to this one must have left the chain: all of them in a serial chain,
+        // and none for a run that is not of a serial backfill.
         let lastAhead = isSerial ? .endOfTime : ofBackfill ?? .startOfTime
         let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.scheduledTime)
         // What the same claim has granted after it comes next, and is checked then.
@@ -112,38 +114,38 @@ struct RepairChecker {
         }
         let takesTurns = lastAhead > .startOfTime
         let ahead = (earlier.map(\.instant) + midway).filter { other in
-            other <= lastAhead
-                || takesTurns && backfills[other, default: .startOfTime] > .startOfTime
+            let isOfSerialBackfill = backfills[other, default: .startOfTime] > .startOfTime
+            return other <= lastAhead || (takesTurns && isOfSerialBackfill)
         }
-        if let other = ahead.first(where: { $0 != place.instant }) {
-            report("R2", place, "it begins while \(other) is in the chain")
+        if let other = ahead.first(where: { $0 != step.instant }) {
+            report("R2", step, "it begins while \(other) is in the chain")
         }
-        if case .manual = run.cause, run.key.attempt == 1, place.job == Repairing.first {
-            report("R3", place, "a retry has an instant of its own")
+        if case .manual = run.cause, run.key.attempt == 1, step.job == Repairing.first {
+            report("R3", step, "a retry has an instant of its own")
         }
-        attempts[place, default: []].append(Attempt(record: run, at: world.now))
+        attempts[step, default: []].append(Attempt(record: run, at: world.now))
         lastClaim = world.now
     }
 
     /// A follower begins after the last attempt of its `need`, and with that attempt's result.
     private func check(
         _ run: RunRecord,
-        at place: Place,
+        at step: Step,
         after need: String,
         _ end: RequiredOutcome,
-        busy: Set<Place>
+        busy: Set<Step>
     ) {
-        let before = Place(job: need, instant: place.instant)
-        if busy.contains(before) { report("R1", place, "it begins while \(need) goes on") }
+        let before = Step(job: need, instant: step.instant)
+        if busy.contains(before) { report("R1", step, "it begins while \(need) goes on") }
         guard end == .succeeded else { return }
-        guard let standing = lastAttempts(before), standing.hasSucceeded else {
-            return report("R1", place, "it begins although \(need) has not succeeded")
+        guard let last = lastAttempts(before), last.hasSucceeded else {
+            return report("R1", step, "it begins although \(need) has not succeeded")
         }
         // An approval sets no result, and a result that is missing fails the run by name.
         if let given = run.values.inputs[InputName.result(Repairing.stamp, of: need)],
-            standing.states.count == 1, given != standing.newest.record.id.text
+            last.states.count == 1, given != last.newest.record.id.text
         {
-            report("R1", place, "it is given the result of a former attempt of \(need)")
+            report("R1", step, "it is given the result of a former attempt of \(need)")
         }
     }
 
@@ -156,33 +158,37 @@ struct RepairChecker {
             pendingStart.notBefore.duration(to: world.instant(world.now)) > .seconds(180),
             !world.setup.has(.narrow)
         {
-            let place = Place(job: pendingStart.name.name, instant: pendingStart.key.scheduledTime)
-            report("R5", place, "it still waits in an idle chain")
+            let step = Step(job: pendingStart.name.name, instant: pendingStart.key.scheduledTime)
+            report("R5", step, "it still waits in an idle chain")
         }
         let instants = Set(attempts.keys.map(\.instant)).union(backfills.keys)
         for instant in instants.subtracting(busy).subtracting(killed).sorted() {
-            for name in graph.order { finish(Place(job: name, instant: instant), in: graph) }
+            for name in graph.order { finish(Step(job: name, instant: instant), in: graph) }
         }
     }
 
-    private func finish(_ place: Place, in graph: JobGraph) {
-        guard let (uid, job) = graph.members[place.job] else { return }
-        let began = attempts[place]?.last?.at ?? .min
-        if backfills[place.instant] != nil, place.job == Repairing.first, began == .min {
-            report("R3", place, "its backfill has not run")
+    /// Checks that the step's backfill and retry have run (R3), and that it ran after its needs
+    /// (R4).
+    private func finish(_ step: Step, in graph: JobGraph) {
+        guard let (uid, job) = graph.members[step.job] else { return }
+        let began = attempts[step]?.last?.at ?? .min
+        if backfills[step.instant] != nil, step.job == Repairing.first, began == .min {
+            report("R3", step, "its backfill has not run")
         }
-        let ends = job.spec.flow.after.keys.map { lastAttempts(Place(job: $0, instant: place.instant)) }
+        let ends = job.spec.flow.after.keys.map {
+            lastAttempts(Step(job: $0, instant: step.instant))
+        }
         let since = ends.compactMap { $0?.endedAt }.max() ?? .min
         // A step before it that ran again has taken the order back.
-        if let order = orders[place], began < order, since < order, !isExcused(uid, since: order),
-            !isReopened(place, since: order, in: graph)
+        if let order = orders[step], began < order, since < order, !mayBePaused(uid, since: order),
+            !isReopened(step, since: order, in: graph)
         {
-            report("R3", place, "its retry has not run")
+            report("R3", step, "its retry has not run")
         }
         let isMet = !ends.isEmpty && ends.allSatisfy { $0?.hasSucceeded == true }
         // A job that a pause has passed over since has a success that no longer counts.
-        let mayBeStale = graph.order.prefix { $0 != place.job }.contains { name in
-            let last = attempts[Place(job: name, instant: place.instant)]?.last?.at ?? 0
+        let mayBeStale = graph.order.prefix { $0 != step.job }.contains { name in
+            let last = attempts[Step(job: name, instant: step.instant)]?.last?.at ?? 0
             guard let uid = graph.members[name]?.uid else { return false }
             // The manual says that a chain may stop at a job whose `after` is changed meanwhile.
             let isRetied =
@@ -190,16 +196,16 @@ struct RepairChecker {
                 && world.inspector.edits[uid]?.contains {
                     (last...max(last, since)).contains($0.committedAt)
                 } == true
-            return isRetied || isExcused(uid, since: last, until: since)
+            return isRetied || mayBePaused(uid, since: last, until: since)
         }
-        guard isMet, began < since, !mayBeStale, !isExcused(uid, since: since),
-            !isReopened(place, since: since, in: graph), !isEverTied(place.job, uid)
+        guard isMet, began < since, !mayBeStale, !mayBePaused(uid, since: since),
+            !isReopened(step, since: since, in: graph), !isEverTied(step.job, uid)
         else { return }
-        report("R4", place, "it has not run after the last attempt of those before it")
+        report("R4", step, "it has not run after the last attempt of those before it")
     }
 
     /// Whether a pause of the job may have been in its way between `start` and `end`, or now.
-    private func isExcused(_ uid: UID, since start: Int64, until end: Int64? = nil) -> Bool {
+    private func mayBePaused(_ uid: UID, since start: Int64, until end: Int64? = nil) -> Bool {
         let span = start - .minutes(3)...max(start, end ?? world.now) + .minutes(3)
         return (world.inspector.edits[uid] ?? []).contains { edit in
             edit.job?.pause != nil
@@ -208,14 +214,18 @@ struct RepairChecker {
     }
 
     /// Whether anything further up has been ordered or has run since then.
-    private func isReopened(_ place: Place, since time: Int64, in graph: JobGraph) -> Bool {
-        graph.order.prefix { $0 != place.job }.contains { name in
-            let before = Place(job: name, instant: place.instant)
-            return orders[before] ?? .min > time || attempts[before]?.last?.at ?? .min > time
+    private func isReopened(_ step: Step, since time: Int64, in graph: JobGraph) -> Bool {
+        graph.order.prefix { $0 != step.job }.contains { name in
+            let before = Step(job: name, instant: step.instant)
+            let orderedAt = orders[before] ?? .min
+            let attemptedAt = attempts[before]?.last?.at ?? .min
+            return orderedAt > time || attemptedAt > time
         }
     }
 
-    /// With the loose tie it may have waited for a job that did not succeed.
+    /// Whether the job ever had the `after` entry that edits add and remove.
+    ///
+    /// If so, it may have waited for a job that did not succeed.
     private func isEverTied(_ name: String, _ uid: UID) -> Bool {
         let (job, need) = Repairing.looseTie
         let edits = world.inspector.edits[uid] ?? []

@@ -10,7 +10,7 @@ final class Repairing {
     static let first = "step-0"
     /// The result that every run of the chain sets: its own id.
     static let stamp = "stamp"
-    /// The tie that edits add and take away.
+    /// The one `after` entry that edits add and remove: `job` then also comes after `need`.
     static let looseTie = (job: "step-3", need: "step-2")
 
     unowned let world: World
@@ -29,6 +29,8 @@ final class Repairing {
         isSerial = world.happens(50)
         checker = RepairChecker(world)
         unfilled = world.instant(-.hours(1))
+        // For each step, the numbers of the steps that it comes after, with the outcome that it
+        // needs.
         let ties: [[Int: RequiredOutcome]] = [
             [:], [0: .succeeded], [1: .succeeded], [1: .succeeded],
             [2: .succeeded, 3: .succeeded], [4: .ended],
@@ -110,7 +112,7 @@ final class Repairing {
 
     /// Has `work` done when the call arrives, if it does.
     private func atTheStore(_ work: @escaping () throws(StoreError) -> Void) {
-        world.send(.work(isWriting: true, work), from: -1) { _ in }
+        world.send(.work(isWriting: true, work), from: World.masterIndex) { _ in }
     }
 
     private func applyFlowOrder(
@@ -142,7 +144,7 @@ final class Repairing {
 
     private func rerun(_ run: RunRecord, _ scope: FlowOrder.Rerun.Scope) {
         if world.mutant == .retryIsNewInstant, run.name.name == Self.first {
-            return world.master?.pendingStart(Self.first) ?? ()
+            return world.master?.startByHand(Self.first) ?? ()
         }
         let order = FlowOrder.Rerun(run.key.job, run.key.scheduledTime, scope, by: Self.author)
         applyFlowOrder(.rerun(order)) { [unowned self] _ in
@@ -176,8 +178,10 @@ final class Repairing {
 
     private func backfill() {
         guard let key = world.master?.key(Self.first) else { return }
-        let instants = (0..<world.draw(2...4) as Range<Int>).map { _ in
-            exchange(&unfilled, with: unfilled - Self.period)
+        var instants: [Instant] = []
+        for _ in 0..<world.draw(2...4) as Range<Int> {
+            instants.append(unfilled)
+            unfilled = unfilled - Self.period
         }
         let isParallel = world.happens(25)
         var order = BackfillOrder(job: key, scheduledTimes: instants.reversed())
@@ -237,7 +241,7 @@ final class Repairing {
         return completion
     }
 
-    /// The mistake of letting what follows keep its former run.
+    /// The injected bug: a follower that should run again loses its pending start.
     func injectRepairBug(after completions: [Completion]) {
         guard world.mutant == .againLeavesFollowers else { return }
         for start in world.store.model.waiting

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// The result of a scenario.
 package struct ScenarioOutcome: Equatable, Sendable {
-    /// What must never be and was, the first first; empty is good.
+    /// The invariants that were violated, in the order in which that was found.
     package var violations: [Violation]
     /// The same for the same scenario, always.
     package var trace: UInt64
@@ -58,8 +58,9 @@ package struct Scenario: Sendable {
         var chance = SeededGenerator(seed: seed ^ 0x0C1A_57E4_0C1A_57E4)
         func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &chance) }
         var setup = Setup()
-        // One that came later is drawn by itself: the others' seeds keep what they were known for.
-        let isLate = {
+        // Troubles that were added later take no numbers from `chance`, so that every seed still
+        // draws the older troubles that it is known for.
+        let isAddedLater = {
             [
                 Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers, .settings,
                 .outages,
@@ -67,7 +68,7 @@ package struct Scenario: Sendable {
             .contains($0)
         }
         var drawn = Trouble.allCases.filter { trouble in
-            !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
+            !isAddedLater(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
         if SeededGenerator.mixed(seed ^ 0x3A57_E4C1) % 4 == 0 { drawn.append(.masterClock) }
         if SeededGenerator.mixed(seed ^ 0xF10E) % 3 == 0 { drawn.append(.flows) }
@@ -124,12 +125,12 @@ package struct Scenario: Sendable {
         return "simulate-cluster --seed \(seed) --troubles \(list)\(mistake)\(length)"
     }
 
-    /// Runs it from beginning to end; with `isTelling` it also writes down a timeline.
+    /// Runs it from beginning to end; with `recordsTimeline` it also writes down a timeline.
     ///
     /// `limit`: The virtual time at which it stops without the final checks, if faults still last.
-    package func run(isTelling: Bool = false, until limit: Int64 = .max) -> ScenarioOutcome {
+    package func run(recordsTimeline: Bool = false, until limit: Int64 = .max) -> ScenarioOutcome {
         let world = World(seed: seed, setup: setup, mutant: mutant)
-        if isTelling { world.lines = [] }
+        if recordsTimeline { world.lines = [] }
         world.nodes = (0..<setup.nodes).map { SimulatedNode($0, in: world) }
         world.makeJobs()
         if setup.has(.settings) { world.makeCalendarAndBacklog() }
@@ -194,20 +195,20 @@ package struct Scenario: Sendable {
         var words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
         // The trace of a repair covers its scheduled time in all jobs.
         if first.invariant.hasPrefix("R") { words = [String(first.text.split(separator: " ")[1])] }
-        func isOwn(_ text: String) -> Bool {
+        func isAboutSubject(_ text: String) -> Bool {
             let text = text.split(separator: " from n")[0]
-            return words.contains {
-                text.contains("\($0) ") && !text.hasPrefix("\($0) starts") || text.hasSuffix($0)
-                    || text.contains("\($0):")
+            return words.contains { word in
+                let isNamedInside = text.contains("\(word) ") && !text.hasPrefix("\(word) starts")
+                return isNamedInside || text.hasSuffix(word) || text.contains("\(word):")
             }
         }
-        func isOfAll(_ text: String) -> Bool {
+        func isAboutCluster(_ text: String) -> Bool {
             !["job-", "step-", " gets "].contains { text.contains($0) }
         }
         let before = lines.indices.filter { lines[$0].at <= first.at + 60_000 }
         let near =
-            before.filter { isOwn(lines[$0].text) }.suffix(20)
-            + before.filter { isOfAll(lines[$0].text) }.suffix(30)
+            before.filter { isAboutSubject(lines[$0].text) }.suffix(20)
+            + before.filter { isAboutCluster(lines[$0].text) }.suffix(30)
         return Set(near).sorted().map { "  \(world.instant(lines[$0].at)) \(lines[$0].text)" }
     }
 }

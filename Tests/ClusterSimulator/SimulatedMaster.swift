@@ -11,10 +11,13 @@ internal import Vocabulary
 final class SimulatedMaster {
     unowned let world: World
     var clock = NodeClock(bootBase: 0)
-    private var count = 0
+    private var requestCount = 0
     private(set) var names: [String] = []
+    /// While this is set, the user edits nothing.
     var isIdle = false
-    /// From when each commit says that it holds; a new job holds from when the store has it.
+    /// The time from which each edit claims to be in force.
+    ///
+    /// A new job has none, since it is in force from its commit.
     private(set) var declaredAt: [RequestID: Instant] = [:]
     /// When each edit was first sent, in true time: it may take several tries.
     private(set) var begunAt: [RequestID: Int64] = [:]
@@ -26,8 +29,8 @@ final class SimulatedMaster {
     func key(_ name: String) -> ObjectKey { ObjectKey(tenant: Self.tenant, kind: .job, name: name) }
 
     private func request() -> RequestID {
-        count += 1
-        return RequestID("edit \(count)")
+        requestCount += 1
+        return RequestID("edit \(requestCount)")
     }
 
     /// Makes a job; it is there at once.
@@ -71,7 +74,7 @@ final class SimulatedMaster {
         commit(edits, declaredAt: nil)
     }
 
-    /// The moment of an edit.
+    /// The timestamp for an edit: the master's clock, corrected by those of the nodes.
     private var moment: Instant {
         let ours = clock.wall(at: world.now)
         let others = world.nodes.filter(\.isUp).map { node in
@@ -93,7 +96,7 @@ final class SimulatedMaster {
     /// Changes a job as it is now: reads it, edits it, commits if nobody was faster.
     func edit(_ name: String, _ change: @escaping (Job, Instant) -> Job?) {
         guard !isIdle else { return }
-        world.send(.object(key(name)), from: -1) { [unowned self] reply in
+        world.send(.object(key(name)), from: World.masterIndex) { [unowned self] reply in
             guard case .object(let record?) = reply, !record.isDeleted,
                 let job = world.job(of: record), isTimeKnown
             else { return }
@@ -150,7 +153,7 @@ final class SimulatedMaster {
     ) {
         if let declaredAt { self.declaredAt[id] = declaredAt }
         if begunAt[id] == nil { begunAt[id] = world.now }
-        world.send(.commit(edits, id), from: -1) { [unowned self] reply in
+        world.send(.commit(edits, id), from: World.masterIndex) { [unowned self] reply in
             switch reply {
             case .committed(let batch):
                 for record in batch.records {
@@ -158,7 +161,7 @@ final class SimulatedMaster {
                 }
                 world.logLine("edit of \(edits[0].key.name): \(batch.position.revision)")
                 for node in world.nodes where node.isUp {
-                    world.carry(from: -1, to: node, "batch") { [unowned node] in
+                    world.carry(from: World.masterIndex, to: node, "batch") { [unowned node] in
                         node.receive(batch)
                     }
                 }
@@ -171,9 +174,9 @@ final class SimulatedMaster {
         }
     }
 
-    func pendingStart(_ name: String) {
+    func startByHand(_ name: String) {
         let id = request()
-        world.send(.pendingStart(key(name), id), from: -1) { _ in }
+        world.send(.pendingStart(key(name), id), from: World.masterIndex) { _ in }
     }
 
     /// Kills a run that is open now: recorded, and sent ahead to its node.
@@ -187,10 +190,12 @@ final class SimulatedMaster {
             grace: world.draw(0...1) == 0 ? nil : .seconds(1),
             requestedAt: world.instant(world.now)
         )
-        world.send(.kill(order), from: -1) { [unowned self] reply in
+        world.send(.kill(order), from: World.masterIndex) { [unowned self] reply in
             guard case .runs = reply else { return }
             for node in world.nodes where node.isUp && node.name == run.node {
-                world.carry(from: -1, to: node, "kill") { [unowned node] in node.kill(order) }
+                world.carry(from: World.masterIndex, to: node, "kill") { [unowned node] in
+                    node.kill(order)
+                }
             }
         }
     }

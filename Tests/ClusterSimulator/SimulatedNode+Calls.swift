@@ -10,24 +10,24 @@ extension SimulatedNode {
             world.after(0, on: self, "reply") { answer(reply) }
         }
         guard witness.needsCheck, world.mutant != .historyIgnored else {
-            return pass(request, reply)
+            return sendToStore(request, reply)
         }
-        look { [unowned self] error in
+        checkHistory { [unowned self] error in
             if let error, request.isWriting || error.isConnectivityFailure {
                 return reply(.failed(error))
             }
-            pass(request, reply)
+            sendToStore(request, reply)
         }
     }
 
-    private func look(then: @escaping (StoreError?) -> Void) {
+    private func checkHistory(then: @escaping (StoreError?) -> Void) {
         let view = witness.view
         let life = life
         world.send(.identify, from: index) { [unowned self] reply in
             guard isUp, self.life == life else { return }
             switch reply {
             case .identity(let identity):
-                then(admit(HistoryCheckpoint(identity), since: view, after: 0))
+                then(verifyHistory(HistoryCheckpoint(identity), since: view, after: 0))
             case .failed(let error):
                 if error.isConnectivityFailure { witness.requireCheck() }
                 then(error)
@@ -36,7 +36,9 @@ extension SimulatedNode {
         }
     }
 
-    private func admit(
+    /// Returns an error if `mark` shows that the store has lost history, and else saves what was
+    /// seen.
+    private func verifyHistory(
         _ mark: HistoryCheckpoint,
         since view: HistoryWitness.View,
         after writes: Int64
@@ -51,7 +53,7 @@ extension SimulatedNode {
         }
     }
 
-    private func pass(_ request: StoreRequest, _ answer: @escaping (StoreReply) -> Void) {
+    private func sendToStore(_ request: StoreRequest, _ answer: @escaping (StoreReply) -> Void) {
         if request.isWriting, world.mutant != .historyIgnored {
             do throws(StoreError) {
                 try witness.check()
@@ -63,11 +65,13 @@ extension SimulatedNode {
         let life = life
         world.send(request, from: index) { [unowned self] reply in
             guard isUp, self.life == life else { return }
-            answer(noticed(reply, to: request, since: view))
+            answer(showToWitness(reply, to: request, since: view))
         }
     }
 
-    private func noticed(
+    /// Tells the witness what `reply` shows; returns the reply, or a failure if it shows a
+    /// rollback.
+    private func showToWitness(
         _ reply: StoreReply,
         to request: StoreRequest,
         since view: HistoryWitness.View
@@ -79,15 +83,15 @@ extension SimulatedNode {
             witness.requireCheck()
         case (.renewal(let renewal), _):
             let epoch = renewal.head.revision.epoch
-            let before = toldWrites.epoch == epoch ? toldWrites.writes : 0
-            toldWrites = (epoch, max(before, renewal.writes))
+            let before = highestWriteCount.epoch == epoch ? highestWriteCount.writes : 0
+            highestWriteCount = (epoch, max(before, renewal.writes))
             guard let seen = view.seen else { return reply }
             let mark = HistoryCheckpoint(
                 storeID: seen.storeID,
                 revision: renewal.head.revision,
                 writes: renewal.writes
             )
-            if let error = admit(mark, since: view, after: 1) { return .failed(error) }
+            if let error = verifyHistory(mark, since: view, after: 1) { return .failed(error) }
         case (.outcomes(let outcomes), .claim(_, let id, _)):
             let hasWon = outcomes.contains {
                 if case .won = $0 { true } else { false }

@@ -32,8 +32,9 @@ extension SimulatedNode {
         }
     }
 
-    /// Hands over the whole copy, as `JobListFollower` does: what it says counts, also if that is
-    /// older than what is known, and jobs that are not in it are gone.
+    /// Hands the whole copy to the scheduler, as `JobListFollower` does.
+    ///
+    /// It replaces all that was known before, even newer revisions.
     func loadAll() {
         known = [:]
         let records = disk.records.values.sorted { $0.key < $1.key }
@@ -85,7 +86,7 @@ extension SimulatedNode {
         return (entries, removed)
     }
 
-    /// What this node has forged in its copy: a body that the store does not have.
+    /// Changes the job in this node's copy only, to a body that the store does not have.
     func forge(_ key: ObjectKey) {
         guard let record = disk.records[key], !record.isDeleted, var job = world.job(of: record)
         else { return }
@@ -99,7 +100,7 @@ extension SimulatedNode {
         if isUp { feed([forged]) }
     }
 
-    /// Gossip's comparison of copies has found and fixed it.
+    /// Undoes a forgery, as gossip's comparison of copies would.
     func fix(_ record: ObjectRecord) {
         guard let ours = disk.records[record.key], ours.revision == record.revision else { return }
         disk.records[record.key] = record
@@ -111,12 +112,12 @@ extension SimulatedNode {
     /// Brings the copy to the store's head, page by page.
     func catchUp() {
         guard !isCatchingUp else {
-            isAskedAgain = true
+            needsAnotherCatchUp = true
             return
         }
         isCatchingUp = true
         ask(.head) { [unowned self] reply in
-            guard case .pulse(let pulse) = reply else { return caughtUp(after: 1_000) }
+            guard case .pulse(let pulse) = reply else { return endCatchUp(retryingAfter: 1_000) }
             follow(TailPlan(have: disk.position, head: pulse.head))
         }
     }
@@ -124,12 +125,12 @@ extension SimulatedNode {
     private func follow(_ plan: TailPlan) {
         var plan = plan
         switch plan.next {
-        case .done(.storeUnavailable): caughtUp(after: 1_000)
-        case .done: caughtUp(after: nil)
+        case .done(.storeUnavailable): endCatchUp(retryingAfter: 1_000)
+        case .done: endCatchUp(retryingAfter: nil)
         case .snapshot:
             ask(.snapshot) { [unowned self] reply in
                 guard case .snapshot(let records, let position) = reply else {
-                    return caughtUp(after: 1_000)
+                    return endCatchUp(retryingAfter: 1_000)
                 }
                 disk.records = [:]
                 for record in records { disk.records[record.key] = record }
@@ -147,7 +148,7 @@ extension SimulatedNode {
                 case .failed(.compacted):
                     plan.recordPage(nil)
                     follow(plan)
-                default: caughtUp(after: 1_000)
+                default: endCatchUp(retryingAfter: 1_000)
                 }
             }
         }
@@ -164,10 +165,10 @@ extension SimulatedNode {
     }
 
     /// - Parameter retry: When to try again; `nil`: it is done.
-    private func caughtUp(after retry: Int64?) {
+    private func endCatchUp(retryingAfter retry: Int64?) {
         isCatchingUp = false
-        let isAsked = isAskedAgain
-        isAskedAgain = false
+        let isAsked = needsAnotherCatchUp
+        needsAnotherCatchUp = false
         if let retry {
             world.after(retry, on: self, "catch-up") { [unowned self] in catchUp() }
         } else if isAsked {
@@ -176,10 +177,10 @@ extension SimulatedNode {
     }
 
     /// Reads the store's counters: at startup, and whenever the store could not be reached.
-    func look() {
+    func readPulse() {
         ask(.head) { [unowned self] reply in
             guard case .pulse(let pulse) = reply else {
-                return world.after(1_000, on: self, "look") { [unowned self] in look() }
+                return world.after(1_000, on: self, "look") { [unowned self] in readPulse() }
             }
             handlePulse(pulse)
         }

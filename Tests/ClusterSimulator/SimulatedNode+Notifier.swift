@@ -34,13 +34,13 @@ extension SimulatedNode {
         switch action {
         case .readLeadership: read { [world] in .leadership(world.leadership) }
         case .load: read { [world] in .recoveredState(world.recoveredState) }
-        case .readRound(let look): read { [world] in .input(world.input(for: look)) }
+        case .readRound(let request): read { [world] in .input(world.input(for: request)) }
         case .commit(let writes): commit(writes)
         case .send(let delivery, _, let sender): send(delivery, by: sender)
         case .log(let note):
             guard case .began = note else { return }
             world.logLine("\(name) is the courier")
-            world.alerting?.shifts.append(world.now)
+            world.alerting?.notifierStarts.append(world.now)
         }
     }
 
@@ -56,9 +56,9 @@ extension SimulatedNode {
 
     private func commit(_ writes: [LedgerWrite]) {
         var result = CommitResult.done
-        let kept =
-            world.mutant == .notifierUnfenced && writes.count > 2
-            ? Array(writes.dropFirst()) : writes
+        // The first write is the condition that this node is still the notifier.
+        let dropsFence = world.mutant == .notifierUnfenced && writes.count > 2
+        let kept = dropsFence ? Array(writes.dropFirst()) : writes
         let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
             do throws(StoreError) { try world.store.model.post(kept, at: world.storeClock) } catch {
                 guard case .ledgerChanged = error else { throw error }
@@ -73,7 +73,7 @@ extension SimulatedNode {
 
     private func send(_ delivery: MessageDelivery, by sender: NotifierMachine.Sender) {
         let message = delivery.message
-        // Before the process may die, so that this dies with it.
+        // This is scheduled before the crash point below, so that a crash there drops it.
         world.after(world.draw(1...20), on: self, "deliver") { [unowned self] in
             let isLate = delivery.deadline.map { $0 < monotonic } == true
             let (attempt, wait) =
@@ -83,9 +83,11 @@ extension SimulatedNode {
             world.after(wait, on: self, "tried") { [unowned self] in
                 sendToNotifier(.responded(sender, channel: message.channelKey, attempt))
             }
-            reach(.afterDelivery, oneIn: 60)
+            mayCrashOrFreeze(.afterDelivery, oneIn: 60)
         }
-        world.after(0, on: self, "hand") { [unowned self] in reach(.beforeDelivery, oneIn: 60) }
+        world.after(0, on: self, "hand") { [unowned self] in
+            mayCrashOrFreeze(.beforeDelivery, oneIn: 60)
+        }
     }
 }
 
@@ -138,21 +140,21 @@ extension World {
         return recoveredState
     }
 
-    fileprivate func input(for look: RoundRequest) -> RoundInput {
+    fileprivate func input(for request: RoundRequest) -> RoundInput {
         var input = RoundInput(rules: alerting?.rules ?? MessageRules())
         let events = alerting?.events ?? []
-        let first = look.checkpoint.position.flatMap { seen in
+        let lastSeen = request.checkpoint.position.flatMap { seen in
             events.lastIndex { $0.position <= seen }
         }
-        input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map {
-            batch in
+        let firstUnseen = lastSeen.map { $0 + 1 } ?? 0
+        input.batches = events[firstUnseen...].prefix(RoundInput.batchLimit).map { batch in
             RoundInput.Batch(
                 batch.events.map { fact($0, at: batch.at) },
                 position: batch.position,
                 at: batch.at
             )
         }
-        guard let incidents = look.scanned else { return input }
+        guard let incidents = request.scanned else { return input }
         var snapshot = ScanSnapshot()
         for incident in incidents {
             guard let key = incident.topic.job else { continue }
@@ -169,7 +171,7 @@ extension World {
             if setup.listsOverdueWork { snapshot.obligations = obligations }
             snapshot.jobs = timerSnapshots
         }
-        let watched = look.watched.union(starts.keys).sorted()
+        let watched = request.watched.union(starts.keys).sorted()
         snapshot.jobs += snapshots(of: watched.filter { job($0)?.job.spec.timers == nil })
         input.snapshot = snapshot
         return input

@@ -8,6 +8,7 @@ internal import Vocabulary
 import Manifests
 
 extension SimulatedNode {
+    /// Lets the tasks of `session` run until `until`, and applies the outage rule from then on.
     func rely(on session: SessionID?, until: MonotonicInstant?) {
         runnerTrust = nil
         guard let session, let until, world.mutant != .outageEndsNone else { return }
@@ -17,6 +18,7 @@ extension SimulatedNode {
         checkOutage(trust, OutageRule(trust, at: wall, monotonic), in: delay(until: until))
     }
 
+    /// Answers the dispatcher's survey with the job definitions and, if needed, the jobs that run.
     func fill(in question: JobSurvey) {
         var survey = question
         survey.definitions = known
@@ -57,7 +59,10 @@ extension SimulatedNode {
         }
     }
 
-    /// Judges the scheduled runs of jobs that were never edited, while clocks are about right.
+    /// Reports a task that is ended without need.
+    ///
+    /// I24 covers only the scheduled runs of jobs that were never edited, while clocks are about
+    /// right.
     private func checkNeed(toEnd order: RunOrder) {
         let (spec, key) = (order.spec, order.grant.key)
         if world.plainFailover.contains(world.now) {
@@ -77,9 +82,8 @@ extension SimulatedNode {
         let isDueSoon = !cron.due(after: key.scheduledTime.unixMilliseconds, through: soon).isEmpty
         let mayWait = waitingStarts.map { $0[key.job] != nil } ?? true
         let isLimited = spec.overlap != .allow(limit: nil) || spec.flow.isSerial
-        if spec.nodeLoss != .lost || spec.flow.pool != nil || isLimited && (isDueSoon || mayWait) {
-            return
-        }
+        let mayOverlapNextRun = isLimited && (isDueSoon || mayWait)
+        if spec.nodeLoss != .lost || spec.flow.pool != nil || mayOverlapNextRun { return }
         guard !startsAnotherJob(order.name.name, endingAs: .lost) else { return }
         let text = "\(key) was ended in an outage, though nothing could begin in its place"
         world.evidence.report("I24", at: world.now, order.name.name, text)

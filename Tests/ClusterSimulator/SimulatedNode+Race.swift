@@ -80,7 +80,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Within a moment everybody sees whose clock is off.
+    /// Compares this node's clock with its peers', for the product's watch and for the checks.
     func lookAtClock() {
         let ours = clock.wall(at: world.now)
         let offsets = world.nodes.filter { other in
@@ -88,19 +88,20 @@ extension SimulatedNode {
                 && members.contains { $0.name == other.name }
         }.map { $0.clock.wall(at: world.now) - ours }
         clockVerdict.judge(among: offsets)
-        world.evidence.doubt(index, clockVerdict.isDoubtful, at: world.now)
+        world.evidence.noteClock(index, isDoubtful: clockVerdict.isDoubtful, at: world.now)
         let wasSplit = clockWatch.isSplit
         _ = clockWatch.update(among: offsets.map { Duration.milliseconds($0) })
-        let isNews = clockWatch.isExcluded != isClockOff
+        let hasChanged = clockWatch.isExcluded != isClockOff
         isClockOff = clockWatch.isExcluded
-        if isNews || clockWatch.isSplit != wasSplit { enter() }
-        guard isNews else { return }
+        if hasChanged || clockWatch.isSplit != wasSplit { updateCandidates() }
+        guard hasChanged else { return }
         world.logLine(
             "\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")"
         )
         world.announceMembers()
     }
 
+    /// Takes `nodes` as the members that this node sees, as gossip would describe them.
     func learnMembers(_ nodes: [SimulatedNode]) {
         let ours = clock.wall(at: world.now)
         members = nodes.map { other in
@@ -116,12 +117,12 @@ extension SimulatedNode {
             candidate.clockOffset = .milliseconds(other.clock.wall(at: world.now) - ours)
             return candidate
         }
-        enter()
+        updateCandidates()
     }
 
     /// Passes the competing nodes to the scheduler: a node knows its own state better than gossip
     /// does, and if most clocks differ, none is trusted.
-    private func enter() {
+    private func updateCandidates() {
         let candidates = members.map { member in
             var candidate = member
             if member.name == name { candidate.isClockSkewed = isClockOff }
@@ -162,36 +163,42 @@ extension SimulatedNode {
     // MARK: Claims
 
     private func claim(_ id: RequestID, _ items: [ClaimItem], _ session: SessionID) {
-        if world.mutant == .onlyFirstClaims, !items.allSatisfy(isFirst) {
+        if world.mutant == .onlyFirstClaims, !items.allSatisfy(isRankedFirst) {
             return handle(.failed(id, isUnknown: false))
         }
         if world.mutant == .overlapIsLocal, items.contains(where: { isBusyHere($0.job) }) {
             return handle(.failed(id, isUnknown: false))
         }
-        if world.mutant == .unknownIsRead, claims[id] != nil { return read(id, items) }
-        if claims[id] != nil { repeatedClaims[id] = false }
+        let isResent = claims[id] != nil
+        if world.mutant == .unknownIsRead, isResent { return lookUpOutcome(id, items) }
+        if isResent { resentClaims[id] = .unanswered }
         claims[id] = items
         if world.mutant == .poolCheckedBefore, world.poolUse < World.poolLimit {
             world.sawRoom.insert(id)
         }
-        var wire = id
+        var sentID = id
         if world.mutant == .newIDForUnknown {
-            wireIDs[id, default: 0] += 1
-            wire = RequestID("\(id.text) \(wireIDs[id, default: 0])")
+            sendCounts[id, default: 0] += 1
+            sentID = RequestID("\(id.text) \(sendCounts[id, default: 0])")
         }
-        let send = { [unowned self, wire] in
-            ask(.claim(session, wire, items)) { [unowned self] reply in conclude(id, reply) }
+        let send = { [unowned self, sentID] in
+            ask(.claim(session, sentID, items)) { [unowned self] reply in conclude(id, reply) }
         }
         // A node that is paused here may send its claim after its session has ended.
-        guard !reach(.beforeClaimIsSent) else { return world.after(0, on: self, "claim", send) }
+        guard !mayCrashOrFreeze(.beforeClaimIsSent) else {
+            return world.after(0, on: self, "claim", send)
+        }
         send()
-        reach(.afterSendBeforeAnswer)
+        mayCrashOrFreeze(.afterSendBeforeAnswer)
     }
 
     private func conclude(_ id: RequestID, _ reply: StoreReply) {
         switch reply {
         case .outcomes(let outcomes):
-            repeatedClaims[id]? = !outcomes.contains { if case .won = $0 { true } else { false } }
+            if resentClaims[id] != nil {
+                let hasWon = outcomes.contains { if case .won = $0 { true } else { false } }
+                resentClaims[id] = hasWon ? .won : .lost
+            }
             claims[id] = nil
             handle(.claimed(id, outcomes))
         case .failed(let error) where error.isUnknown && world.mutant != .unknownIsRefused:
@@ -206,7 +213,7 @@ extension SimulatedNode {
     ///
     /// Only this case is closed here, so that the checks still see any other run that is forgotten.
     func closeForgotten(_ outcomes: [ClaimOutcome], of id: RequestID, _ session: SessionID) {
-        guard repeatedClaims[id] == true else { return }
+        guard resentClaims[id] == .lost else { return }
         for case .won(let grants) in outcomes {
             for grant in grants {
                 world.after(60_000, on: self, "forgotten") { [unowned self] in
@@ -225,8 +232,8 @@ extension SimulatedNode {
         }
     }
 
-    /// The mistake: an unknown outcome is looked up instead of being claimed again.
-    private func read(_ id: RequestID, _ items: [ClaimItem]) {
+    /// The injected bug: an unknown outcome is looked up instead of being claimed again.
+    private func lookUpOutcome(_ id: RequestID, _ items: [ClaimItem]) {
         let wanted = items.map(\.plannedRuns)
         ask(.runs(wanted.flatMap { $0 })) { [unowned self] reply in
             guard case .runs(let found) = reply else {
@@ -249,8 +256,9 @@ extension SimulatedNode {
         }
     }
 
-    /// Has the scheduler plan `item` anew; after a mere refusal it would send the same claim again,
-    /// which is no mistake.
+    /// An outcome that makes the scheduler plan `item` anew.
+    ///
+    /// After a mere refusal it would send the same claim again, which would hide the injected bug.
     private static func unmoved(_ item: ClaimItem) -> ClaimOutcome {
         guard case .scheduledTimes(let from, _, _, _) = item.subject else {
             return .taken(cursor: .epoch)
@@ -258,7 +266,7 @@ extension SimulatedNode {
         return .taken(cursor: from)
     }
 
-    private func isFirst(_ item: ClaimItem) -> Bool {
+    private func isRankedFirst(_ item: ClaimItem) -> Bool {
         let selector = known[item.job]?.spec.selector ?? NodeSelector()
         let eligible = members.filter { selector.matches(name: $0.name, tags: $0.tags) }
         return VirtualShard(of: item.job).ranked(eligible.map(\.name)).first == name
@@ -272,7 +280,7 @@ extension SimulatedNode {
 
     private func start(_ order: RunOrder, digest: Digest) {
         // Another loop than the dispatcher's starts it.
-        reach(.afterClaimBeforeSpawn)
+        mayCrashOrFreeze(.afterClaimBeforeSpawn)
         let decidedAt = world.now
         world.after(0, on: self, "launch") { [unowned self] in
             // A node that is paused between checking its trust and spawning cannot detect that.
@@ -281,13 +289,13 @@ extension SimulatedNode {
     }
 
     private func refuse(_ grant: Grant, _ why: DispatchMachine.NotStartedReason) {
-        let isMistaken =
+        let mutantStartsIt =
             switch why {
             case .notInList, .ownerAway: false
             case .differs: world.mutant == .bodyNotCompared
             case .untrusted: world.mutant == .startWithoutTrust
             }
-        guard isMistaken, let session, let known = known[grant.key.job] else {
+        guard mutantStartsIt, let session, let known = known[grant.key.job] else {
             return world.logLine("\(name) does not start \(grant.key): \(why.rawValue)")
         }
         // The injected bug: it is started anyway, and its end is not reported yet.
@@ -304,6 +312,8 @@ extension SimulatedNode {
 
     /// A run has ended here; its completion is on its way.
     private func finish(_ run: EndedRun) {
+        // The core has refused this run, but a mutant has started it: the core must wait for its
+        // real end.
         if let order = startedAnyway, order.grant.run == run.report.run {
             startedAnyway = nil
             return handle(.adopted([order]))
@@ -321,7 +331,7 @@ extension SimulatedNode {
         isFlushing = true
         world.after(delay, on: self, "flush") { [unowned self] in
             guard let session = completions.first?.session else { return }
-            reach(.beforeFlush)
+            mayCrashOrFreeze(.beforeFlush)
             world.after(0, on: self, "flush") { [unowned self] in deliver(session) }
         }
     }
@@ -336,6 +346,7 @@ extension SimulatedNode {
                 flush(in: 5)
             } else {
                 flushFailures += 1
+                // The back-off doubles from 100 ms, up to 500 ms.
                 flush(in: min(500, 50 << Int64(min(flushFailures, 7))))
             }
         }

@@ -63,7 +63,7 @@ extension SimulatedNode {
                 let grant = active.order.grant
                 // The runner needs a moment to learn of an exit, but no deadline comes before it.
                 if [.lost, .timedOut].contains(state), !isLeaving, let task = active.task,
-                    let end = task.ownEnd, end < task.stoppedAt ?? .max
+                    task.hasEndedBeforeAnySignal
                 {
                     world.evidence.report(
                         "I25",
@@ -92,7 +92,7 @@ extension SimulatedNode {
             return handle(.startFailed("no such shell"), for: run)
         }
         runs[run]?.task = task
-        reach(.afterSpawnBeforeJournal)
+        mayCrashOrFreeze(.afterSpawnBeforeJournal)
         world.after(0, on: self, "started") { [unowned self] in handle(.started, for: run) }
     }
 }
@@ -114,16 +114,22 @@ final class SimulatedTask {
     private(set) var hasDiedOfSignal = false
     var wasStoppedInOutage = false
 
-    init(_ order: RunOrder, on node: SimulatedNode, length: Int64, fails: Bool, isDeaf: Bool) {
+    var hasEndedBeforeAnySignal: Bool {
+        guard let ownEnd else { return false }
+        guard let stoppedAt else { return true }
+        return ownEnd < stoppedAt
+    }
+
+    init(_ order: RunOrder, on node: SimulatedNode, length: Int64, fails: Bool, ignoresTerm: Bool) {
         world = node.world
         run = order.grant.run
         (host, boot, life) = (node.index, node.boot, node.life)
-        (self.fails, ignoresTerm) = (fails, isDeaf)
+        (self.fails, self.ignoresTerm) = (fails, ignoresTerm)
         due = world.now + length
-        plan()
+        scheduleOwnEnd()
     }
 
-    private func plan() {
+    private func scheduleOwnEnd() {
         let expected = due
         world.after(due - world.now, "task") { [unowned self] in
             guard isAlive, due == expected else { return }
@@ -149,7 +155,7 @@ final class SimulatedTask {
     /// The machine sleeps: nothing of it goes on.
     func sleep(for length: Int64) {
         due += length
-        plan()
+        scheduleOwnEnd()
     }
 
     /// The machine is off.
@@ -173,7 +179,7 @@ final class SimulatedTask {
 }
 
 extension World {
-    /// Starts what an order says; `nil` if that fails.
+    /// Starts the task of `order`; one start in 500 fails, and returns `nil`.
     func spawn(_ order: RunOrder, on node: SimulatedNode) -> SimulatedTask? {
         guard draw(0...499) > 0 else { return nil }
         let behaviour = TaskBehaviour(order.spec)
@@ -182,7 +188,7 @@ extension World {
             on: node,
             length: draw(behaviour.shortest...behaviour.longest),
             fails: judge?.isMeantToFail(order) ?? happens(behaviour.failsInPercent),
-            isDeaf: happens(behaviour.deafInPercent)
+            ignoresTerm: happens(behaviour.ignoresTermInPercent)
         )
         logLine("\(node.name) starts \(order.name.name) for \(order.grant.key.scheduledTime)")
         evidence.started(order, task, self)
@@ -195,7 +201,7 @@ struct TaskBehaviour {
     var shortest: Int64 = 200
     var longest: Int64 = 5_000
     var failsInPercent = 0
-    var deafInPercent = 0
+    var ignoresTermInPercent = 0
 
     init() {}
 
@@ -210,8 +216,8 @@ struct TaskBehaviour {
         let numbers = line.split(separator: " ").dropFirst().compactMap { Int64($0) }
         guard numbers.count >= 4 else { return }
         (shortest, longest) = (numbers[0], numbers[1])
-        (failsInPercent, deafInPercent) = (Int(numbers[2]), Int(numbers[3]))
+        (failsInPercent, ignoresTermInPercent) = (Int(numbers[2]), Int(numbers[3]))
     }
 
-    var command: String { "work \(shortest) \(longest) \(failsInPercent) \(deafInPercent)" }
+    var command: String { "work \(shortest) \(longest) \(failsInPercent) \(ignoresTermInPercent)" }
 }

@@ -51,10 +51,13 @@ extension SimulatedNode {
                 guard case .failed(.nodeNameInUse) = reply else { return handle(.openFailed) }
                 return handle(SessionMachine.Event.openRefused)
             }
-            provenUntil = sent + world.setup.term * 6 / 10
+            trustDeadline = sent + trustLength
             handle(.opened(session, sentAt: trustBase(sentAt)))
         }
     }
+
+    /// How long a node may rely on its session after sending a renewal: 0.6 of the term.
+    private var trustLength: Int64 { world.setup.term * 6 / 10 }
 
     private func trustBase(_ sentAt: MonotonicInstant) -> MonotonicInstant {
         world.mutant == .trustFromAnswer ? monotonic : sentAt
@@ -66,7 +69,7 @@ extension SimulatedNode {
             switch reply {
             case .renewal(let renewal):
                 if self.session == session {
-                    provenUntil = max(provenUntil, sent + world.setup.term * 6 / 10)
+                    trustDeadline = max(trustDeadline, sent + trustLength)
                 }
                 handle(.renewed(session, sentAt: trustBase(sentAt)))
                 for order in renewal.kills { kill(order) }
@@ -76,11 +79,11 @@ extension SimulatedNode {
             default: break
             }
         }
-        reach(.afterSendBeforeAnswer)
+        mayCrashOrFreeze(.afterSendBeforeAnswer)
     }
 
     private func expire(_ dead: SessionID, _ beat: Beat) {
-        reach(.betweenObserveAndExpire)
+        mayCrashOrFreeze(.betweenObserveAndExpire)
         world.after(0, on: self, "expire") { [unowned self] in
             ask(.expire(dead, beat)) { [unowned self] reply in
                 if case .expired(true) = reply { takeOver(dead) }
@@ -116,11 +119,13 @@ extension SimulatedNode {
     private func takeOver(_ dead: SessionID) {
         ask(isWriting: false) { [unowned world] in
             world.peerLists[dead]
-        } then: { [unowned self] (list: PeerList??, _) in
-            guard let list, let session, case let age = takeoverAge(of: dead, with: list),
-                age >= .zero
-            else { return }
+        } then: { [unowned self] (answer: PeerList??, _) in
+            // Without an answer the read has failed; the answer may be that no list is stored.
+            guard let list = answer, let session else { return }
+            let age = takeoverAge(of: dead, with: list)
+            guard age >= .zero else { return }
             ask(.takeOver(dead, by: session, endedFor: age)) { [unowned self] reply in
+                // One call takes over 100 runs at most, so there may be more.
                 if case .lost(let lost) = reply, lost.count >= 100 { takeOver(dead) }
             }
         }
@@ -129,7 +134,7 @@ extension SimulatedNode {
     private func trust(_ session: SessionID?, _ until: MonotonicInstant?) {
         if session == nil {
             world.logLine("\(name) has lost its session")
-            provenUntil = 0
+            trustDeadline = 0
             let grace = Duration.milliseconds(world.setup.term / 2)
             let open = runs.keys.sorted()
             afterWaitingExits(0, "lost") { [unowned self] in

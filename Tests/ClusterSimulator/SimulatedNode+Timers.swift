@@ -81,10 +81,12 @@ extension SimulatedNode {
             return (running, world.peerLists)
         } then: { [unowned self] (answer: (RunningTimers, [SessionID: PeerList])?, _) in
             guard var (running, lists) = answer else { return }
+            // A session counts as live until its runs may be taken over.
             for session in running.endedSessions.sorted()
             where takeoverAge(of: session, with: lists.removeValue(forKey: session)) < .zero {
                 running.liveSessions.insert(session)
             }
+            // The injected bug: the timers of dead sessions are given back as if they never began.
             for (key, attempt) in running.runs
             where world.mutant == .lostTimerReturned
                 && !running.liveSessions.contains(attempt.session)

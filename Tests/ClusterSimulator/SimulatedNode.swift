@@ -36,7 +36,15 @@ final class SimulatedNode {
         var isOverdue = false
     }
 
+    /// What the node knows of a claim that it has sent more than once.
+    enum ResentClaim {
+        case unanswered, won
+        /// The answer was that no item was won, but an earlier copy may still arrive and win.
+        case lost
+    }
+
     static let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
+    /// For the mutant `zonesDiffer`: Berlin has the rules of Moscow.
     static let otherZones = ZoneCatalog { name in
         ZoneInfoFiles.bytes(named: name == "Europe/Berlin" ? "Europe/Moscow" : name)
     }
@@ -65,17 +73,19 @@ final class SimulatedNode {
         at: MonotonicInstant(sinceBoot: .zero)
     )
     var session: SessionID? { dispatch.session }
-    /// The same, as the checks work it out: from true times, by this machine's boot clock.
-    var provenUntil: Int64 = 0
+    /// When trust in the session ends, by this machine's boot clock.
+    ///
+    /// The checks work this out independently of the product.
+    var trustDeadline: Int64 = 0
     var witness = HistoryWitness()
     /// The highest write count that the store has reported to this node, with the epoch.
-    var toldWrites: (epoch: UInt32, writes: Int64) = (0, 0)
+    var highestWriteCount: (epoch: UInt32, writes: Int64) = (0, 0)
 
     // The race.
     var dispatch: DispatchMachine
     /// What the jobs are, as its copy of the list says.
     var known: [UID: JobDefinition] = [:]
-    /// What a mistake has started although the core refused it.
+    /// The run that a mutant has started although the core refused it.
     var startedAnyway: RunOrder?
     var wakeAt: Int64?
     var lastPulse: StorePulse?
@@ -83,12 +93,13 @@ final class SimulatedNode {
     /// How many starts of each job were pending at the last update.
     var waitingStarts: [UID: Int]?
     var isCatchingUp = false
-    var isAskedAgain = false
-    /// What an unknown claim's wire id is, where a mistake changes it.
-    var wireIDs: [RequestID: Int] = [:]
+    var needsAnotherCatchUp = false
+    /// How often each claim was sent; the mutant `newIDForUnknown` makes new ids from this.
+    var sendCounts: [RequestID: Int] = [:]
+    /// The claims whose outcome is not known yet.
     var claims: [RequestID: [ClaimItem]] = [:]
-    /// Claims that were sent more than once, and whether the store has answered that none won.
-    var repeatedClaims: [RequestID: Bool] = [:]
+    /// The claims that were sent more than once.
+    var resentClaims: [RequestID: ResentClaim] = [:]
     var members: [Candidate] = []
     var clockWatch = ClockWatch()
     var isClockOff = false
@@ -98,7 +109,7 @@ final class SimulatedNode {
     var notifier: NotifierMachine?
     var notifierWake: MonotonicInstant?
     var activities = ActivityHealth(threshold: .zero)
-    /// How many in a row have failed.
+    /// How many self-checks in a row have failed.
     var failedSelfChecks = 0
 
     // The runs.
@@ -153,8 +164,9 @@ final class SimulatedNode {
 
     /// How long until the boot clock shows `instant`.
     func delay(until instant: MonotonicInstant) -> Int64 {
-        let (seconds, rest) = instant.sinceBoot.components
-        let reading = seconds * 1_000 + (rest + 999_999_999_999_999) / 1_000_000_000_000_000
+        let (seconds, attoseconds) = instant.sinceBoot.components
+        // In milliseconds, rounded up.
+        let reading = seconds * 1_000 + (attoseconds + 999_999_999_999_999) / 1_000_000_000_000_000
         let missed = world.mutant == .suspendNotCounted ? clock.suspended : 0
         return max(1, clock.time(ofBoot: reading + missed) - world.now)
     }
@@ -188,9 +200,9 @@ final class SimulatedNode {
             succeeding: disk.session.map { [$0] } ?? [],
             at: monotonic
         )
-        provenUntil = 0
+        trustDeadline = 0
         witness = HistoryWitness(seen: disk.seen)
-        toldWrites = (0, 0)
+        highestWriteCount = (0, 0)
         let differs = world.mutant == .zonesDiffer && index == 1
         dispatch = Self.dispatch(
             name,
@@ -198,18 +210,18 @@ final class SimulatedNode {
             slots: world.setup.slots,
             seed: world.chance.next()
         )
-        (known, startedAnyway, runs, claims, wireIDs) = ([:], nil, [:], [:], [:])
+        (known, startedAnyway, runs, claims, sendCounts) = ([:], nil, [:], [:], [:])
         wakeAt = nil
         lastPulse = nil
         waitingStarts = nil
         startWatch = PendingStartMachine()
-        (isCatchingUp, isAskedAgain, isLeaving) = (false, false, false)
+        (isCatchingUp, needsAnotherCatchUp, isLeaving) = (false, false, false)
         (finished, earlyKills, completions) = ([], [:], [])
         (isFlushing, flushFailures, inbox, members) = (false, 0, [], [])
         timerEnds = []
         isPulsePlanned = false
         (clockWatch, isClockOff, clockVerdict) = (ClockWatch(), false, ClockVerdict())
-        world.evidence.doubt(index, false, at: world.now)
+        world.evidence.noteClock(index, isDoubtful: false, at: world.now)
     }
 
     private func begin() {
@@ -220,7 +232,7 @@ final class SimulatedNode {
         catchUp()
         learnMembers([self])
         world.announceMembers()
-        look()
+        readPulse()
         watchClock()
         if world.alerting != nil { beginNotifier() }
     }
@@ -287,20 +299,20 @@ final class SimulatedNode {
     }
 
     private func finishLeaving(by deadline: Int64) {
-        guard world.now < deadline,
-            !(runs.isEmpty && dispatch.openCount == 0 && completions.isEmpty && timerEnds.isEmpty)
-        else {
+        let isIdle =
+            runs.isEmpty && dispatch.openCount == 0 && completions.isEmpty && timerEnds.isEmpty
+        if isIdle || world.now >= deadline {
             guard let session else { return crash() }
             return ask(.close(session)) { [unowned self] _ in crash() }
         }
         world.after(100, on: self, "leaving") { [unowned self] in finishLeaving(by: deadline) }
     }
 
-    /// Stops or dies here and now, if this seed does such things.
+    /// Pauses or kills the process at `point`, by chance, if the scenario has the trouble `points`.
     ///
     /// - Returns: Whether it happened, so that what comes next must wait.
     @discardableResult
-    func reach(_ point: Point, oneIn odds: Int = 150) -> Bool {
+    func mayCrashOrFreeze(_ point: Point, oneIn odds: Int = 150) -> Bool {
         guard world.setup.has(.points), !world.evidence.isHealing, world.draw(0...odds - 1) == 0
         else {
             return false

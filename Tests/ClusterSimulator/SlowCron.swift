@@ -7,6 +7,8 @@ struct SlowCron {
     private enum Kind {
         /// So many milliseconds apart, on a grid through 1970.
         case every(Int64)
+        /// `followsClock`: one of the time fields begins with `*`, which changes the defaults for
+        /// clock changes.
         case fields(seconds: Set<Int64>, minutes: Set<Int64>, hours: Set<Int64>, followsClock: Bool)
     }
 
@@ -50,7 +52,10 @@ struct SlowCron {
             guard let step = parts.count == 2 ? Int64(parts[1]) : 1, step > 0 else { return nil }
             let ends =
                 parts[0] == "*" ? [0, end - 1] : parts[0].split(separator: "-").map { Int64($0) }
-            guard let first = ends.first ?? nil, let last = ends.last ?? nil else { return nil }
+            guard let first = ends.first.flatMap(\.self), let last = ends.last.flatMap(\.self)
+            else {
+                return nil
+            }
             for value in stride(from: first, through: last, by: Int64.Stride(step)) {
                 values.insert(value)
             }
@@ -96,7 +101,7 @@ struct SlowCron {
         let wall = minute + zone.offset(at: minute)
         let before = minute - 1 + zone.offset(at: minute - 1)
         let gap = clockChanges.gap ?? (followsClock ? .skip : .next)
-        // The wall has skipped something: whatever of it was wanted is made up for now.
+        // The clock has just gone forward: a selected minute that it skipped is due now.
         if gap == .next, wall > before + 1, (before + 1..<wall).contains(where: selects) {
             return true
         }
@@ -104,6 +109,7 @@ struct SlowCron {
         func isShown(in minutes: ClosedRange<Int64>) -> Bool {
             minutes.contains { $0 + zone.offset(at: $0) == wall }
         }
+        // When the clock goes back, it shows the same minute twice within three hours.
         switch clockChanges.overlap ?? (followsClock ? .both : .first) {
         case .both: return true
         case .first: return !isShown(in: minute - 180...minute - 1)

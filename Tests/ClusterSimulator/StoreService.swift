@@ -31,7 +31,7 @@ enum StoreRequest {
     /// A call of a notifier or a person, which does its work on the model itself.
     case work(isWriting: Bool, () throws(StoreError) -> Void)
 
-    /// Whether a refused store must not answer it.
+    /// Whether it changes the store, and so must not go to one that was rolled back.
     var isWriting: Bool {
         switch self {
         case .identify, .sessions, .cursors, .pendingStarts, .head, .changes, .snapshot, .object,
@@ -52,7 +52,7 @@ extension StoreRequest {
         if case .identify = self { true } else { false }
     }
 
-    /// Whether it may see what is not certain yet.
+    /// Whether it may see writes that are not durable yet.
     var allowsDirtyRead: Bool {
         if case .runs = self { true } else { false }
     }
@@ -90,12 +90,12 @@ struct StoreService {
     /// Nothing is answered before then.
     var stalledUntil: Int64 = 0
     var latency: ClosedRange<Int64> = 1...12
-    /// In percent of the calls.
-    var refused = 0
-    var unknownBefore = 0
-    var unknownAfter = 0
-    /// What is certain while acknowledgements are held back, and since when.
-    var certain: (model: ModelStore, at: Int64)?
+    /// The shares of calls that are refused, lost before they are applied, and lost afterwards.
+    var refusedPercent = 0
+    var lostRequestPercent = 0
+    var lostAnswerPercent = 0
+    /// While acknowledgements are held back: the state that a failover keeps, and its time.
+    var durableState: (model: ModelStore, at: Int64)?
     /// Counts restarts and failovers: calls that were under way over one have no known outcome.
     var life = 0
     /// Which incarnation of the store each member is connected to.
@@ -117,17 +117,17 @@ extension World {
     ) {
         let call = Call(request, from: sender, at: now, life: store.life, answer: answer)
         let isCut = network.cutFromStore.contains(sender)
-        if isCut || store.isAway || happens(store.refused) {
+        if isCut || store.isAway || happens(store.refusedPercent) {
             return fail(call, .unavailable("cut"), soon: draw(0...1) == 0)
         }
         // The connections are to a server that is gone: only a request for its identity proceeds.
         if store.contacts[sender, default: store.life] != store.life, !request.isIdentify {
-            let asksFirst = sender >= 0 && mutant != .historyIgnored
-            if !asksFirst { store.contacts[sender] = nil }
+            let mustIdentify = sender != Self.masterIndex && mutant != .historyIgnored
+            if !mustIdentify { store.contacts[sender] = nil }
             return fail(call, .unavailable("connection lost"), soon: true)
         }
         store.contacts[sender] = store.life
-        if happens(store.unknownBefore) { return lose(call) }
+        if happens(store.lostRequestPercent) { return lose(call) }
         // A packet may be held up for longer than its sender waits, or lives.
         let isStraggler = setup.has(.delay) && draw(0...99) == 0
         let delay =
@@ -168,6 +168,7 @@ extension World {
 
     private static let callTimeout: Int64 = 5_000
 
+    /// Answers with `error`: within 50 ms if `soon`, and otherwise at the call's timeout.
     private func fail(_ call: Call, _ error: StoreError, soon: Bool) {
         let rest = max(1, call.sentAt + Self.callTimeout - now)
         after(soon ? draw(1...min(50, rest)) : rest, "fail") { call.finish(.failed(error)) }
@@ -199,7 +200,7 @@ extension World {
             pulse()
             followNewStarts()
         }
-        guard !isTooLate, !happens(store.unknownAfter) else {
+        guard !isTooLate, !happens(store.lostAnswerPercent) else {
             return fail(call, .unknown("answer lost"), soon: true)
         }
         deliver(call, reply, life: store.life)
@@ -212,8 +213,8 @@ extension World {
             if store.life != life || isCut {
                 return fail(call, .unknown("connection lost"), soon: !isCut)
             }
-            if store.certain != nil, !call.request.allowsDirtyRead {
-                // Not on the second disk yet.
+            if store.durableState != nil, !call.request.allowsDirtyRead {
+                // The write is not durable yet, so its answer is held back.
                 if now - call.sentAt > Self.callTimeout {
                     return fail(call, .unknown("not durable yet"), soon: true)
                 }

@@ -52,12 +52,12 @@ final class TimerClients {
     private func keepBusy() {
         world.after(world.draw(100...Int64.seconds(60)), "timers") { [unowned self] in
             guard !world.evidence.isHealing else { return }
-            for _ in 0..<world.draw(1...8) { begin() }
+            for _ in 0..<world.draw(1...8) { setTimer() }
             keepBusy()
         }
     }
 
-    private func begin() {
+    private func setTimer() {
         count += 1
         let key = TimerKey("timer-\(count)")
         let delay = world.pick([0, 50, 2_000, 30_000] as [Int64])
@@ -72,24 +72,21 @@ final class TimerClients {
         )
         replacement.replaces = true
         replacement.data.group = setting.data.group
-        guard
-            let options = world.pick(
-                [nil, .cancel, .cancel, .set(replacement)] as [TimerChange.Request?]
-            )
-        else { return }
+        let followUps: [TimerChange.Request?] = [nil, .cancel, .cancel, .set(replacement)]
+        guard let request = world.pick(followUps) else { return }
         world.after(max(0, delay + world.draw(-20...20)), "timers") { [unowned self] in
-            send(options, key)
+            send(request, key)
         }
     }
 
     /// Sends a change until it is answered, three times at most.
-    private func send(_ options: TimerChange.Request, _ key: TimerKey, tries: Int = 3) {
+    private func send(_ request: TimerChange.Request, _ key: TimerKey, tries: Int = 3) {
         let wasWaiting = timer(key)?.state == .waiting
         var outcome: TimerOutcome?
         let work = { [unowned self] () throws(StoreError) in
             let job = world.store.model.object(ObjectKey(tenant: "t", kind: .job, name: Self.name))
             let change = TimerOrder.Action.change(
-                [TimerChange(options, key)],
+                [TimerChange(request, key)],
                 revision: job?.revision ?? .zero,
                 capacity: .max
             )
@@ -101,14 +98,14 @@ final class TimerClients {
                 unclaimed = unclaimed.filter { $0 != key } + [key]
             }
         }
-        world.send(.work(isWriting: true, work), from: -1) { [unowned self] reply in
+        world.send(.work(isWriting: true, work), from: World.masterIndex) { [unowned self] reply in
             guard case .done = reply, let outcome, let answer = outcome.responses.first else {
-                if tries > 1 { send(options, key, tries: tries - 1) }
+                if tries > 1 { send(request, key, tries: tries - 1) }
                 return
             }
             world.logLine("\(key): \(answer.result)")
             let isMistaken =
-                world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
+                world.mutant == .cancelByEarlierLook && request == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
             acknowledged.insert(key)
             world.announceTimers(outcome, of: uid, from: nil)
@@ -130,7 +127,7 @@ final class TimerClients {
     func claimed(_ grants: [Grant]) {
         for grant in grants {
             guard let key = grant.cause.timer else { continue }
-            if grant.fence <= fences[key] ?? FencingToken(0) {
+            if grant.fence <= fences[key, default: FencingToken(0)] {
                 report("T4", key, "its fence has not grown")
             }
             if grant.key.scheduledTime > world.storeClock, !world.setup.has(.storeClock) {
@@ -157,8 +154,9 @@ final class TimerClients {
         let all = world.store.model.timers(.all(after: nil, limit: .max))
         let others = all.filter { $0.group == group && $0.id != own.id }
         // Under a limit of one, a timer that waits for its next attempt keeps its place.
-        let holders = others.count {
-            $0.state == .running || limit == 1 && $0.state == .waiting && $0.hasStarted
+        let holders = others.count { other in
+            let keepsPlace = limit == 1 && other.state == .waiting && other.hasStarted
+            return other.state == .running || keepsPlace
         }
         if holders >= limit { report("T6", key, "it was claimed beyond its group's limit") }
         guard let place = unclaimed.firstIndex(of: key) else { return }
@@ -176,7 +174,8 @@ final class TimerClients {
     func started(_ grant: Grant, of key: TimerKey) {
         let round = grant.inputs[InputName.round] ?? "1"
         starts[key, default: [:]][round, default: 0] += 1
-        if starts[key]?[round] ?? 0 > 1 + spec.retries.limit {
+        let startCount = starts[key]?[round] ?? 0
+        if startCount > 1 + spec.retries.limit {
             report("T1", key, "it has started more often than its job allows")
         }
     }
@@ -188,9 +187,8 @@ final class TimerClients {
         }
         for key in acknowledged.sorted() {
             let state = timer(key)?.state
-            if state == nil || state == .waiting || state == .running
-                || state == .done && starts[key] == nil
-            {
+            let isDoneWithoutStart = state == .done && starts[key] == nil
+            if state == nil || state == .waiting || state == .running || isDoneWithoutStart {
                 report(
                     "T3",
                     key,

@@ -4,7 +4,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension World {
-    /// Every zone a job may have; the checks know their rules by heart.
+    /// Every zone that a job may have; ``SlowZone`` has their rules for the checks.
     static let zones = SlowZone.allCases.map(\.name)
 
     func makeJobs() {
@@ -22,7 +22,7 @@ extension World {
         var behaviour = TaskBehaviour()
         behaviour.longest = pick([1_000, 5_000, 20_000, 90_000])
         behaviour.failsInPercent = pick([0, 0, 20, 60])
-        behaviour.deafInPercent = pick([0, 0, 30])
+        behaviour.ignoresTermInPercent = pick([0, 0, 30])
         // Only a task that outlasts a takeover can meet its successor.
         if setup.has(.settings), happens(40) { behaviour.longest = setup.term * 8 }
         var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
@@ -88,11 +88,11 @@ extension World {
         guard let master, !master.isIdle, let name = master.names.randomElement(using: &chance)
         else { return }
         switch draw(0...19) {
-        case 0...3: master.pendingStart(name)
+        case 0...3: master.startByHand(name)
         case 4...5: if setup.has(.kills) { master.killAny() }
-        case 6...9: atTheTick(name) { [unowned self] in reschedule(name) }
-        case 10...12: atTheTick(name) { [unowned self] in pause(name) }
-        case 13...15: atTheTick(name) { [unowned self] in resume(name) }
+        case 6...9: aroundNextMinute { [unowned self] in reschedule(name) }
+        case 10...12: aroundNextMinute { [unowned self] in pause(name) }
+        case 13...15: aroundNextMinute { [unowned self] in resume(name) }
         case 16...17:
             let policy = pick([OverlapPolicy.forbid, .queue, .allow(limit: nil), .replace])
             master.edit(name) { job, now in
@@ -100,13 +100,14 @@ extension World {
                 spec.overlap = policy
                 return job.edited(with: spec, at: now)
             }
-        case 18: atTheTick(name) { master.edit(name) { _, _ in nil } }
+        // An edit that returns no job deletes it.
+        case 18: aroundNextMinute { master.edit(name) { _, _ in nil } }
         default: makeJob("job-\(master.names.count)")
         }
     }
 
-    /// Just before or just after the next full minute, or at once.
-    private func atTheTick(_ name: String, _ run: @escaping () -> Void) {
+    /// Does `run` just before or just after the next full minute, or one time in four at once.
+    private func aroundNextMinute(_ run: @escaping () -> Void) {
         guard draw(0...3) > 0 else { return run() }
         let wait = 60_000 - (epoch.unixMilliseconds + now) % 60_000
         after(wait + draw(-300...60), "tick", run)

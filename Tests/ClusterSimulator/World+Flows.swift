@@ -20,6 +20,8 @@ extension World {
             behaviour.failsInPercent = pick([0, 0, 10, 30])
             var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)))
             (spec.retries.limit, spec.nodeLoss) = (pick([0, 2]), pick([.lost, .retry(limit: 2)]))
+            // The first job starts the chain. The last has a schedule too, so its `after` is a
+            // precondition.
             if place == 0 || place == 7 { spec.schedule = "@every \(pick([3, 5, 10]))m" }
             if place > 0 {
                 for _ in 1...2 {

@@ -29,7 +29,7 @@ extension World {
         spec.selector.tags = ["rack": "none"]
         master?.create("backlog", Job(spec: spec), uid: UID("backlog"))
         after(.seconds(30), "backlog") { [unowned self] in
-            for _ in 0..<Self.backlog { master?.pendingStart("backlog") }
+            for _ in 0..<Self.backlog { master?.startByHand("backlog") }
         }
     }
 

@@ -148,6 +148,7 @@ extension World {
         from sender: Int
     ) throws(StoreError) -> [ClaimOutcome] {
         let taken = mutated(items)
+        // The mutant goes by what the sender saw earlier, whatever the pool's use is now.
         if mutant == .poolCheckedBefore { setPool(to: sawRoom.contains(id) ? 100 : 0) }
         var clock = storeClock
         if mutant == .futureTaken { clock = clock.advanced(by: .seconds(600)) }
@@ -176,6 +177,7 @@ extension World {
         return outcomes
     }
 
+    /// Applies the mutants that change a claim, or the store just before it.
     private func mutated(_ items: [ClaimItem]) -> [ClaimItem] {
         switch mutant {
         case .cursorNotCompared, .recordsInsteadOfCursor:
@@ -226,7 +228,7 @@ extension World {
     private func isRecorded(_ job: UID, _ runs: [PlannedRun], _ from: Instant) -> Bool {
         let wanted = Set(runs.map(\.scheduledTime))
         guard !wanted.isEmpty else { return true }
-        // What is closed has been pruned.
+        // The mutant sees only open runs, as if all closed ones had been pruned.
         return store.model.openRuns.contains {
             $0.key.job == job && wanted.contains($0.key.scheduledTime)
         }
@@ -248,10 +250,9 @@ extension World {
         let sent = completions
         for (index, end) in sent.enumerated() {
             let isLate = store.model.run(end.run)?.state == .lost
-            guard
-                mutant == .lateFailureIgnored && isLate && end.state == .failed
-                    || mutant == .stoppedTakenForUnknown && end.state == .lost
-            else { continue }
+            let ignoresFailure = mutant == .lateFailureIgnored && isLate && end.state == .failed
+            let forgetsStop = mutant == .stoppedTakenForUnknown && end.state == .lost
+            guard ignoresFailure || forgetsStop else { continue }
             (completions[index].state, completions[index].ending) = (
                 .lost, RunEnding(Reasons.endings.sessionLost())
             )

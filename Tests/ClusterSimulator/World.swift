@@ -14,13 +14,17 @@ final class World {
     struct Entry {
         /// −1: the world.
         let node: Int
+        /// The node's process that it is meant for.
         let life: Int
         let tag: StaticString
         let run: () -> Void
     }
 
+    /// The sender of the calls that come from no node: those of the master and of people.
+    static let masterIndex = -1
+
     let seed: UInt64
-    /// What true time 0 is called.
+    /// The instant at true time 0.
     let epoch: Instant
     var setup: Setup
     let mutant: Mutant?
@@ -54,6 +58,7 @@ final class World {
     var graph: JobGraph?
     /// Claims whose sender has seen room in the pool.
     var sawRoom: Set<RequestID> = []
+    /// The decoded jobs, by the digest of their bodies.
     var bodies: [Digest: Job] = [:]
     /// The human-readable trace, if one was requested.
     var lines: [Line]?
@@ -78,10 +83,10 @@ final class World {
 
     func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &chance) }
     func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &chance) }
-    /// Whether something of `percent` happens.
+    /// Draws `true` with a probability of `percent`.
     func happens(_ percent: Int) -> Bool { percent > 0 && draw(0...99) < percent }
     func pick<Element>(_ list: [Element]) -> Element { list[draw(0...list.count - 1)] }
-    /// Mostly little, seldom much: `range` on a scale of doublings.
+    /// Draws from `range`, with small values far more often than large ones.
     func skewed(_ range: ClosedRange<Int64>) -> Int64 {
         var high = range.upperBound
         while high > range.lowerBound * 2 + 1, draw(0...1) == 0 { high /= 2 }

@@ -12,9 +12,11 @@ import Vocabulary
         Instant(rfc3339: "2026-\(text):00Z") ?? .epoch
     }
 
-    /// Three days of `sync` in Berlin, `load` after it, and `pay` in New York by its success.
+    /// Simulates three days of `sync` in Berlin, of `load`, which follows it, and of `pay`, which
+    /// has its own schedule in New York and needs a success of `sync`.
     ///
-    /// - Returns: For each run of the two, its instant and that of the `sync` whose result it has.
+    /// - Returns: By job, a pair for each run of `load` and `pay`: its own scheduled time, and that
+    ///   of the `sync` whose result it got.
     private func days(
         from day: String,
         sync schedule: String,

@@ -9,15 +9,15 @@ import Vocabulary
 
 /// Every node is off for a day; then each instant of that day gets its verdict.
 @Suite struct `After all nodes were suspended for a day` {
-    private static let slept = Int64.hours(24)
-
     private struct Verdicts: Equatable {
         var runs: [Instant] = []
         var skipped: [SkipReason: Int] = [:]
+        /// How many skip records there are.
         var rows = 0
     }
 
-    /// A cluster whose nodes are off from one hour on for a day, and a quarter of an hour more.
+    /// Runs a cluster whose nodes are off from 01:02:30 for 24 hours, and then for some minutes
+    /// more.
     private func world(_ spec: JobSpec, isPaused: Bool = false, isOnOneHost: Bool = false) -> World
     {
         var setup = Setup()
@@ -71,7 +71,7 @@ import Vocabulary
         return spec
     }
 
-    /// 00:10 of the second day and so on.
+    /// A time counted from the midnight at which the simulation begins.
     private func instant(hour: Int64, minute: Int64 = 0) -> Instant {
         Instant(unixSeconds: 1_780_272_000 + hour * 3_600 + minute * 60)
     }
@@ -81,7 +81,7 @@ import Vocabulary
         #expect(world.evidence.violations == [])
         let found = verdicts(world)
         #expect(found.runs.count == 1)
-        #expect(found.skipped == [.misfire: 1_439])
+        #expect(found.skipped == [.misfire: 24 * 60 - 1])
         #expect(found.rows == 1)
     }
 
@@ -138,7 +138,7 @@ import Vocabulary
             author: "",
             at: world.storeClock
         )
-        master.pendingStart("slept")
+        master.startByHand("slept")
         world.run(until: .hours(2) + .minutes(59))
         #expect(world.store.model.runs.map(\.cause) == [.manual(by: "somebody")])
         world.run(until: .hours(4) + .minutes(1))

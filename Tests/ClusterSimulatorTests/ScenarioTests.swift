@@ -47,7 +47,7 @@ import Testing
             mutant: .cursorNotCompared,
             hours: 1
         )
-        let outcome = scenario.run(isTelling: true)
+        let outcome = scenario.run(recordsTimeline: true)
         #expect(outcome.violations.first == find.violation)
         #expect(scenario.command.hasPrefix("simulate-cluster --seed \(find.seed) --troubles "))
         #expect(scenario.command.hasSuffix(" --mutant cursor-not-compared --hours 1"))

@@ -20,6 +20,7 @@ import Vocabulary
         world.run(until: .minutes(5) + .seconds(30))
         let since = world.instant(world.now)
         #expect(!world.store.model.runs.isEmpty)
+        // All nodes but the last forget the job's definition, for the next ten minutes.
         for node in world.nodes.dropLast() { node.known = [:] }
         world.run(until: .minutes(15) + .seconds(30))
         let later = world.store.model.runs.filter { $0.claimedAt > since }

@@ -4,14 +4,14 @@ internal import Gossip
 internal import Vocabulary
 
 extension Scenario {
-    private static let heldExchanges = 64
+    private static let exchangeLimit = 64
 
     /// During faults: queues are short, and nothing moves backwards.
     func checkBounds() {
         for node in cluster.live {
             let gauges = node.machine.gauges
             if gauges.broadcasts > gauges.members + 1 { report("\(node.name): \(gauges)") }
-            if gauges.exchanges > Self.heldExchanges { report("\(node.name): \(gauges)") }
+            if gauges.exchanges > Self.exchangeLimit { report("\(node.name): \(gauges)") }
             if gauges.members > 2 * cluster.nodes.count { report("\(node.name): \(gauges)") }
         }
         if !cluster.areListsPrefixes { report("a copy of the list is of no store") }
@@ -21,18 +21,18 @@ extension Scenario {
     func checkQuiet() {
         cluster.run(for: .seconds(5))
         let (packets, bytes) = (cluster.packets, cluster.bytes)
-        let standings = cluster.live.map { $0.machine.members.map(\.version) }
+        let versions = cluster.live.map { $0.machine.members.map(\.version) }
         cluster.run(for: .seconds(8))
-        let each = Double(cluster.live.count) * 8
-        let rate = Double(cluster.packets - packets) / each
+        let nodeSeconds = Double(cluster.live.count) * 8
+        let rate = Double(cluster.packets - packets) / nodeSeconds
         if rate > 4.5 { report("\(rate) packets a second from each while nothing happens") }
         let sealed = cluster.bytes - bytes + (cluster.packets - packets) * SimulatorBench.sealBytes
-        if Double(sealed) / each > 500 {
-            report("\(Double(sealed) / each) bytes a second from each while nothing happens")
+        if Double(sealed) / nodeSeconds > 500 {
+            report("\(Double(sealed) / nodeSeconds) bytes a second from each while nothing happens")
         }
         let after = cluster.live.map { $0.machine.members.map(\.version) }
-        if after != standings {
-            report("standings change though nothing happens: \(standings), then \(after)")
+        if after != versions {
+            report("standings change though nothing happens: \(versions), then \(after)")
         }
         if !cluster.areViewsEqual || !cluster.areListsEqual { report("agreement did not last") }
         for node in cluster.live {
@@ -52,6 +52,7 @@ extension Scenario {
             Set([.starve, .stall, .delay]).isDisjoint(with: faults)
         else { return }
         for node in cluster.live {
+            // The offset from the node's clock to the true time, which begins at this instant.
             let expected = node.wallClock(at: cluster.time).duration(
                 to: Instant(unixMilliseconds: 1_763_702_400_000)
                     .advanced(by: cluster.time.sinceBoot)
@@ -69,17 +70,21 @@ extension Scenario {
     func checkKills() {
         for kill in kills {
             let target = cluster.nodes[kill.target]
-            let teller = cluster.nodes[kill.teller]
+            let sender = cluster.nodes[kill.sender]
             let count = target.delivered.count { $0 == .kill(kill.order) }
             if count > 1, target.life == kill.targetLife {
                 report("\(kill.order.run) was delivered \(count) times")
             }
-            guard teller.life == kill.tellerLife, count == 0 else { continue }
-            let isReported = teller.notes.contains { note in
+            guard sender.life == kill.senderLife, count == 0 else { continue }
+            let isReported = sender.notes.contains { note in
                 if case .killUnacknowledged(kill.order.run, _) = note { true } else { false }
             }
-            let others = cluster.nodes.contains { $0.delivered.contains(.kill(kill.order)) }
-            if !isReported, !others { report("\(kill.order.run) was lost without a word") }
+            let isDeliveredElsewhere = cluster.nodes.contains {
+                $0.delivered.contains(.kill(kill.order))
+            }
+            if !isReported, !isDeliveredElsewhere {
+                report("\(kill.order.run) was lost without a word")
+            }
         }
     }
 

@@ -7,9 +7,9 @@ extension Scenario {
     /// Injects the faults that are present from the start.
     func prepare() {
         for node in cluster.nodes {
-            if faults.contains(.versions), isLucky(oneIn: 3) {
+            if faults.contains(.versions), happens(oneIn: 3) {
                 node.isNewer = true
-                node.criticalEvery = isLucky(oneIn: 2) ? 20 : 0
+                node.criticalEvery = happens(oneIn: 2) ? 20 : 0
             }
         }
         if faults.contains(.links) { cluster.conditions.badLinks = 0.1 }
@@ -24,18 +24,18 @@ extension Scenario {
         switch fault {
         case .loss, .delay, .duplication, .small, .streams: changeConditions(fault)
         case .oneway, .cut, .partition: injectPartition(fault)
-        case .crash, .disk, .move, .leave: end(fault)
+        case .crash, .disk, .move, .leave: stopProcess(fault)
         case .stall, .starve: slow(fault)
         case .clock:
-            guard isLucky(oneIn: 8), let node = cluster.nodes.first(where: { $0.drift != 0 })
+            guard happens(oneIn: 8), let node = cluster.nodes.first(where: { $0.drift != 0 })
             else { return }
             node.clockOffset = .milliseconds(draw(-900...900))
         case .clone: clone()
         case .rollback:
-            guard isLucky(oneIn: 12), cluster.isStoreUp else { return }
+            guard happens(oneIn: 12), cluster.isStoreUp else { return }
             cluster.loseTailOfStore(draw(1...5))
             cluster.commitSilently()
-        case .storeless: if isLucky(oneIn: 6) { cluster.isStoreUp.toggle() }
+        case .storeless: if happens(oneIn: 6) { cluster.isStoreUp.toggle() }
         case .kills: kill()
         case .words: changeMetadata()
         case .links, .versions, .burst: break
@@ -49,16 +49,16 @@ extension Scenario {
             if loss > 0.05 { isLossHigh = true }
             cluster.conditions.loss = loss
         case .delay:
-            cluster.conditions.latency = isLucky(oneIn: 3) ? 1_000...120_000 : 100...900
-        case .duplication: cluster.conditions.duplication = isLucky(oneIn: 2) ? 0.2 : 0
-        case .small: cluster.conditions.longest = isLucky(oneIn: 3) ? 600 : .max
-        case .streams: cluster.conditions.isStreamLost = isLucky(oneIn: 3)
+            cluster.conditions.latency = happens(oneIn: 3) ? 1_000...120_000 : 100...900
+        case .duplication: cluster.conditions.duplication = happens(oneIn: 2) ? 0.2 : 0
+        case .small: cluster.conditions.longest = happens(oneIn: 3) ? 600 : .max
+        case .streams: cluster.conditions.isStreamLost = happens(oneIn: 3)
         default: break
         }
     }
 
     private func injectPartition(_ fault: Fault) {
-        guard isLucky(oneIn: 5), cluster.nodes.count > 1 else { return }
+        guard happens(oneIn: 5), cluster.nodes.count > 1 else { return }
         let nodes = cluster.nodes.indices.shuffled(using: &chance)
         let end = round + draw(1...12)
         switch fault {
@@ -79,24 +79,24 @@ extension Scenario {
         }
     }
 
-    private func end(_ fault: Fault) {
-        guard isLucky(oneIn: 4), let node = anyLive() else { return }
+    private func stopProcess(_ fault: Fault) {
+        guard happens(oneIn: 4), let node = anyLive() else { return }
         // The first two are those whose addresses everybody starts with.
-        guard fault != .move || node.index > 1, node.index < originals else { return }
+        guard fault != .move || node.index > 1, node.index < originalCount else { return }
         if fault == .leave {
             cluster.sendEvent(.leave, on: node.index)
         } else {
             cluster.crash(node.index)
         }
-        guard !isLucky(oneIn: 4) else { return }
+        guard !happens(oneIn: 4) else { return }
         let address = PeerAddress("10.0.1.\(draw(0...9_999)):7946")
         let isFree = cluster.place(at: address) == nil
-        scheduledRepairs[round + draw(1...8), default: []].append { [cluster, originals] in
+        scheduledRepairs[round + draw(1...8), default: []].append { [cluster, originalCount] in
             guard !node.isUp else { return }
             cluster.restart(
                 node.index,
                 keepsList: fault != .disk,
-                contacts: cluster.nodes.prefix(min(2, originals)).map(\.address),
+                contacts: cluster.nodes.prefix(min(2, originalCount)).map(\.address),
                 at: fault == .move && isFree ? address : nil
             )
         }
@@ -107,7 +107,7 @@ extension Scenario {
         let time = cluster.time
         switch fault {
         case .stall:
-            guard isLucky(oneIn: 5) else { return }
+            guard happens(oneIn: 5) else { return }
             let duration = Duration.milliseconds(draw(100...12_000))
             cluster.freeze(node.index, for: duration)
             node.troubledUntil = time.advanced(by: duration + .seconds(15))
@@ -121,7 +121,7 @@ extension Scenario {
     }
 
     private func clone() {
-        guard cluster.nodes.count == originals, isLucky(oneIn: 6), let node = anyLive() else {
+        guard cluster.nodes.count == originalCount, happens(oneIn: 6), let node = anyLive() else {
             return
         }
         let address = PeerAddress("10.0.2.1:7946")
@@ -131,9 +131,9 @@ extension Scenario {
     }
 
     private func kill() {
-        guard isLucky(oneIn: 2), let teller = anyLive(), let target = anyLive(),
-            teller.index != target.index, target.index < originals,
-            cluster.member(target.index, seenBy: teller.index) != nil
+        guard happens(oneIn: 2), let sender = anyLive(), let target = anyLive(),
+            sender.index != target.index, target.index < originalCount,
+            cluster.member(target.index, seenBy: sender.index) != nil
         else { return }
         let order = KillOrder(
             run: RunID("run-\(kills.count)"),
@@ -144,22 +144,22 @@ extension Scenario {
         kills.append(
             Kill(
                 order: order,
-                teller: teller.index,
-                tellerLife: teller.life,
+                sender: sender.index,
+                senderLife: sender.life,
                 target: target.index,
                 targetLife: target.life
             )
         )
-        cluster.sendEvent(.sendSignal(.kill(order), to: target.name), on: teller.index)
+        cluster.sendEvent(.sendSignal(.kill(order), to: target.name), on: sender.index)
     }
 
     private func changeMetadata() {
-        guard isLucky(oneIn: 2), let node = anyLive() else { return }
+        guard happens(oneIn: 2), let node = anyLive() else { return }
         let load = MemberLoad(running: UInt32(draw(0...9)), slots: 10)
         cluster.sendEvent(.load(load), on: node.index)
-        guard isLucky(oneIn: 4) else { return }
-        cluster.sendEvent(.flags(isLucky(oneIn: 2) ? .draining : []), on: node.index)
-        cluster.sendEvent(.zoneData("2026\(isLucky(oneIn: 2) ? "a" : "b")"), on: node.index)
+        guard happens(oneIn: 4) else { return }
+        cluster.sendEvent(.flags(happens(oneIn: 2) ? .draining : []), on: node.index)
+        cluster.sendEvent(.zoneData("2026\(happens(oneIn: 2) ? "a" : "b")"), on: node.index)
     }
 
     /// Ends all faults, and restarts most of the nodes that are down.
@@ -174,13 +174,15 @@ extension Scenario {
             node.criticalEvery = 0
         }
         // An operator who finds two processes with one name ends one of them.
-        for index in originals..<max(originals, cluster.nodes.count) { cluster.crash(index) }
-        for index in 0..<originals where !cluster.nodes[index].isUp {
-            guard index < 2 || !isLucky(oneIn: 3) else { continue }
+        for index in originalCount..<max(originalCount, cluster.nodes.count) {
+            cluster.crash(index)
+        }
+        for index in 0..<originalCount where !cluster.nodes[index].isUp {
+            guard index < 2 || !happens(oneIn: 3) else { continue }
             cluster.restart(
                 index,
                 keepsList: true,
-                contacts: cluster.nodes.prefix(min(2, originals)).map(\.address)
+                contacts: cluster.nodes.prefix(min(2, originalCount)).map(\.address)
             )
         }
         cluster.commitSilently()

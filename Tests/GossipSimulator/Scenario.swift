@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// The result of a scenario.
 package struct ScenarioOutcome: Equatable, Sendable {
-    /// What must never be and was; empty is good.
+    /// The invariants that were violated.
     package var violations: [String]
     /// The same for the same scenario, always.
     package var trace: UInt64
@@ -24,22 +24,24 @@ package struct ScenarioOutcome: Equatable, Sendable {
 /// nothing deleted or outdated comes back. No claim happens here, so the tests of stores and
 /// scheduler check that no run starts under an old list.
 package final class Scenario {
-    private static let bound = Duration.seconds(45)
+    private static let agreementLimit = Duration.seconds(45)
 
     let seed: UInt64
     let faults: [Fault]
     let cluster: Simulator
+    /// How many nodes there are without the clone that a fault may add.
+    let originalCount: Int
     var chance: SeededGenerator
     var kills: [Kill] = []
-    /// A direction or island that fixes itself at the end of the round with this number.
+    /// What ends a fault, by the round at whose beginning it is done.
     var scheduledRepairs: [Int: [() -> Void]] = [:]
     var round = 0
     var isLossHigh = false
 
     struct Kill {
         let order: KillOrder
-        let teller: Int
-        let tellerLife: Int
+        let sender: Int
+        let senderLife: Int
         let target: Int
         let targetLife: Int
     }
@@ -57,19 +59,17 @@ package final class Scenario {
         self.faults = faults ?? drawn
         self.chance = chance
         cluster = Simulator(nodes ?? count, seed: seed, seeds: 2)
+        originalCount = cluster.nodes.count
         cluster.isTailing = true
     }
 
     /// The command that reproduces this scenario.
     package var command: String {
         let words = faults.map(\.rawValue).joined(separator: ",")
-        return "simulate-gossip --seed \(seed) --nodes \(originals) --faults \(words)"
+        return "simulate-gossip --seed \(seed) --nodes \(originalCount) --faults \(words)"
     }
 
-    lazy var originals = cluster.nodes.count
-
     package func run() -> ScenarioOutcome {
-        _ = originals
         prepare()
         for index in cluster.nodes.indices {
             cluster.start(index)
@@ -87,10 +87,12 @@ package final class Scenario {
         heal()
         let healed = cluster.run(
             until: { $0.areViewsEqual && $0.areListsEqual },
-            atMost: Self.bound
+            atMost: Self.agreementLimit
         )
         if healed == nil {
-            report("not in agreement \(Self.bound) after the last trouble: \(disagreement)")
+            report(
+                "not in agreement \(Self.agreementLimit) after the last trouble: \(disagreement)"
+            )
         } else {
             checkQuiet()
         }
@@ -99,7 +101,7 @@ package final class Scenario {
         return ScenarioOutcome(
             violations: cluster.violations,
             trace: cluster.trace,
-            nodes: originals,
+            nodes: originalCount,
             faults: faults,
             events: cluster.events,
             healedAfter: healed?.inSeconds
@@ -108,7 +110,7 @@ package final class Scenario {
 
     func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &chance) }
 
-    func isLucky(oneIn count: Int) -> Bool { draw(1...count) == 1 }
+    func happens(oneIn count: Int) -> Bool { draw(1...count) == 1 }
 
     /// One of the nodes that run, if there is one.
     func anyLive() -> SimulatedNode? { cluster.live.randomElement(using: &chance) }
@@ -118,14 +120,14 @@ package final class Scenario {
     }
 
     private func commitSome() {
-        guard cluster.isStoreUp, isLucky(oneIn: 2) else { return }
-        let isBurst = faults.contains(.burst) && isLucky(oneIn: 5)
+        guard cluster.isStoreUp, happens(oneIn: 2) else { return }
+        let isBurst = faults.contains(.burst) && happens(oneIn: 5)
         for _ in 0..<(isBurst ? draw(10...60) : 1) {
-            let size = isBurst && isLucky(oneIn: 10) ? 20_000 : 100
+            let size = isBurst && happens(oneIn: 10) ? 20_000 : 100
             let writers = cluster.live.filter {
                 $0.partitionID == 0 && $0.away(at: cluster.time) == nil
             }
-            if let writer = writers.randomElement(using: &chance), !isLucky(oneIn: 6) {
+            if let writer = writers.randomElement(using: &chance), !happens(oneIn: 6) {
                 cluster.commit(on: writer.index, body: size)
             } else {
                 cluster.commitSilently(body: size)

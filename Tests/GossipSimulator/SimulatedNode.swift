@@ -44,11 +44,12 @@ package final class SimulatedNode {
     package var serviceTime = Duration.zero
     /// It sends what an older release does not know.
     package var isNewer = false
-    /// It asks for more than an older release can do, in one packet of this many.
+    /// One packet in this many has a frame that an older release must refuse; 0 means none.
     package var criticalEvery = 0
     package internal(set) var hasLeft = false
+    /// Each position that it has reached, and when.
     package internal(set) var reached: [(Position, MonotonicInstant)] = []
-    /// Nothing of what was done to it explains its silence after this.
+    /// Until then, an injected fault may explain why others take it for failed.
     package var troubledUntil = MonotonicInstant(sinceBoot: .zero)
     /// Packets refused by the codec.
     package internal(set) var refused = 0
@@ -64,7 +65,7 @@ package final class SimulatedNode {
     /// How often in a row it asked to be woken at once, and when last.
     var immediateWakeUps = 0
     var lastImmediateWakeUp = MonotonicInstant(sinceBoot: .zero)
-    /// What this process handed on last.
+    /// The last position that this process has reported as reached.
     var lastAdvanced: Position?
 
     init(index: Int, name: NodeName, address: PeerAddress, machine: GossipMachine) {

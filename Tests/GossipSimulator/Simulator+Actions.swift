@@ -146,6 +146,7 @@ extension Simulator {
         if !others.isEmpty { perform(.addContacts(others), on: node) }
     }
 
+    /// The tailers are the three living members whose names have the highest hashes.
     private func isTailer(_ node: SimulatedNode) -> Bool {
         func weight(_ name: NodeName) -> UInt64 {
             name.text.utf8.reduce(7) { SeededGenerator.mixed($0 ^ UInt64($1)) }

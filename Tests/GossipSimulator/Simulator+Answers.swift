@@ -16,20 +16,19 @@ extension Simulator {
             live.allSatisfy({ $0.machine.presentCount == live.count })
         else { return false }
         let names = Set(live.map(\.name))
+        // Comparing all views member by member would take too long in a large cluster.
         if live.count > 100 {
             return first.machine.members.allSatisfy { !$0.isPresent || names.contains($0.name) }
                 && live.allSatisfy { $0.machine.gauges.suspects == 0 }
         }
-        let standings = first.machine.members.filter(\.isPresent).map(\.version)
+        let versions = first.machine.members.filter(\.isPresent).map(\.version)
         return live.allSatisfy { node in
-            // Two processes of one name may have the same standing at two addresses.
-            guard
-                node.machine.members.allSatisfy({ member in
-                    !member.isPresent || places[member.address].map { nodes[$0].isUp } ?? false
-                })
-            else { return false }
             let present = node.machine.members.filter(\.isPresent)
-            return present.map(\.version) == standings
+            // Two processes of one name may have the same version at two addresses.
+            let areAllUp = present.allSatisfy { member in
+                places[member.address].map { nodes[$0].isUp } ?? false
+            }
+            return areAllUp && present.map(\.version) == versions
                 && present.allSatisfy { $0.state == .alive && names.contains($0.name) }
         }
     }
@@ -46,7 +45,7 @@ extension Simulator {
         }
     }
 
-    /// Whether no copy ever was anywhere the store was not.
+    /// Whether every position that a copy ever had is one that the store has acknowledged.
     package var areListsPrefixes: Bool {
         nodes.allSatisfy { $0.list.history.allSatisfy(acknowledged.contains) }
     }

@@ -16,7 +16,7 @@ extension Simulator {
         // A later release: a frame that may be skipped, and now and then one that may not.
         if node.isNewer { packet += [0x7E, 3, 1, 2, 3] }
         if node.criticalEvery > 0, node.sent % node.criticalEvery == 0 { packet += [0x80, 0] }
-        note(packet)
+        addToTrace(packet)
         guard let target = place(of: address, from: node), packet.count <= conditions.longest else {
             return
         }
@@ -45,7 +45,7 @@ extension Simulator {
     }
 
     /// Takes eight bytes at a time into the trace, and when they were sent.
-    private func note(_ packet: [UInt8]) {
+    private func addToTrace(_ packet: [UInt8]) {
         var word: UInt64 = UInt64(bitPattern: time.nanoseconds)
         var count = 0
         for byte in packet {
@@ -91,7 +91,7 @@ extension Simulator {
         }
         let item = SimulatedNode.Item.request(number, coded, from: node.index, life: node.life)
         later(item, target, nodes[target].life)
-        // A frozen or dying server: the answer, if there is one, came before this.
+        // The timeout, for a server that is frozen or dies. If it answers, that arrives first.
         later(.event(.exchangeFailed(number)), node.index, node.life, after: .seconds(2))
     }
 

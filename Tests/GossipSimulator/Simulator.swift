@@ -25,14 +25,17 @@ package final class Simulator {
     package internal(set) var trace: UInt64 = 0
     /// How often a member was held to have failed though nothing was wrong with it.
     package private(set) var falseFailures = 0
-    /// How often a member was held to have failed whose process was there, whatever its state.
+    /// How often a member was held to have failed while its process was up, even if it was
+    /// troubled.
     package private(set) var failures = 0
-    /// What must never be and was.
+    /// The invariants that were violated.
     package internal(set) var violations: [String] = []
     let tuning: GossipTuning
     let seed: UInt64
     var chance: SeededGenerator
+    /// The index of the node at each address.
     var places: [PeerAddress: Int] = [:]
+    /// Who is waiting for the answer to each request about the roster.
     var rosterRequests: [UInt64: (asker: Int, life: Int, number: UInt64)] = [:]
     var rosterRequestCount: UInt64 = 0
     private var eventQueue = EventQueue<(node: Int, life: Int, item: SimulatedNode.Item)>()

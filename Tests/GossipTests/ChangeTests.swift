@@ -15,7 +15,7 @@ import Vocabulary
             cluster.run(for: .milliseconds(20))
             missed += cluster.nodes.count { $0.list.position != cluster.store.position }
         }
-        // One in e^3 batches may miss one member; the announcements behind it repair that.
+        // A push may miss a member by chance; the announcements that follow repair that.
         #expect(missed <= 20)
         cluster.run(for: .seconds(1))
         #expect(cluster.areListsEqual)
@@ -137,12 +137,14 @@ import Vocabulary
             seed: 1
         )
         var now = MonotonicInstant(sinceBoot: .seconds(1))
-        var number: UInt64?
-        func note(_ actions: [GossipAction]) -> [Position] {
+        var lastRequest: UInt64?
+        // Remembers the number of the last pull or install, and returns the positions that were
+        // delivered.
+        func track(_ actions: [GossipAction]) -> [Position] {
             for case .exchange(let pull, .pull, _) in actions {
-                number = pull
+                lastRequest = pull
             }
-            for case .install(let install, _, _) in actions { number = install }
+            for case .install(let install, _, _) in actions { lastRequest = install }
             return actions.compactMap { if case .advanced(let place) = $0 { place } else { nil } }
         }
         let source = Sender(
@@ -153,23 +155,23 @@ import Vocabulary
         let member = Simulator.member(source.name, cluster.nodes[0].address, bootEpoch: 1_000)
         let claim = Frame.statement(Statement(member, by: NodeName("n1")))
         let have = [claim, Frame.have(source)]
-        _ = note(machine.handle(.start, at: now))
-        _ = note(machine.handle(.packet(have, from: cluster.nodes[0].address), at: now))
-        for _ in 0..<100 where number == nil {
+        _ = track(machine.handle(.start, at: now))
+        _ = track(machine.handle(.packet(have, from: cluster.nodes[0].address), at: now))
+        for _ in 0..<100 where lastRequest == nil {
             now = now.advanced(by: .milliseconds(10))
-            _ = note(machine.handle(.wake, at: now))
+            _ = track(machine.handle(.wake, at: now))
         }
-        guard let pull = number else { return #expect(Bool(false), "nothing was fetched") }
+        guard let pull = lastRequest else { return #expect(Bool(false), "nothing was fetched") }
         let reply = StreamReply.compacted(oldest: cluster.store.position.revision)
-        _ = note(machine.handle(.responded(pull, reply), at: now))
-        guard let install = number, install != pull else {
+        _ = track(machine.handle(.responded(pull, reply), at: now))
+        guard let install = lastRequest, install != pull else {
             return #expect(Bool(false), "no snapshot was asked for")
         }
         // The list takes the snapshot, then a batch that comes from here; the report is late.
         let next = cluster.store.next(body: 1)
         let position = cluster.store.position
-        _ = note(machine.handle(.published(next), at: now))
-        #expect(note(machine.handle(.installed(install, position), at: now)).isEmpty)
+        _ = track(machine.handle(.published(next), at: now))
+        #expect(track(machine.handle(.installed(install, position), at: now)).isEmpty)
         #expect(machine.position == next.position)
     }
 

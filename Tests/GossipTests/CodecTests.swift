@@ -55,7 +55,8 @@ import Vocabulary
         let new = PacketCodec.encode([.statement(statement)])
         #expect(try PacketCodec.decode(new) == [.statement(statement)])
         #expect(try PacketCodec.decode(old) == [.statement(Samples.statement)])
-        // What the first release reads is the same, and stands before what is new.
+        // After the three bytes of version, kind and length, the old fields come first and are
+        // unchanged.
         #expect(new.count > old.count && new.dropFirst(3).starts(with: old.dropFirst(3)))
     }
 
@@ -74,6 +75,7 @@ import Vocabulary
     }
 
     @Test func `with absurd lengths are refused before any allocation`() {
+        // The largest 64-bit number as a varint, after the first bytes of several kinds of message.
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01]
         for head in [[1, 0x20], [1, 0x30, 4, 1], [1, 2], [1, 4]] as [[UInt8]] {
             #expect(throws: UnreadableValue.self) { try PacketCodec.decode(head + huge) }

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What has gone wrong in other gossip systems; each test names its class.
+/// What has gone wrong in other gossip systems; the comment of each test says what.
 @Suite struct `Failures seen in other gossip systems` {
     private let stranger = PeerAddress("10.9.9.9:7946")
 
@@ -16,8 +16,8 @@ import Vocabulary
         return cluster
     }
 
-    private func claim(
-        _ name: String,
+    private func statement(
+        about name: String,
         at address: String = "10.9.9.8:7946",
         boot: UInt64 = 5,
         _ state: MemberState,
@@ -30,7 +30,7 @@ import Vocabulary
         return .statement(Statement(member, by: NodeName(accuser)))
     }
 
-    /// Class: a mass restart leaves members for ever dead in each other's eyes.
+    /// Elsewhere: a mass restart leaves members for ever dead in each other's eyes.
     @Test func `a simultaneous restart of all members, half undetected, leaves none failed`() {
         let cluster = joined(30, seed: 1)
         for index in 0..<30 { cluster.crash(index) }
@@ -39,7 +39,7 @@ import Vocabulary
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(5)) != nil)
     }
 
-    /// Class: an isolated node never returns, since nobody dials the forgotten.
+    /// Elsewhere: an isolated node never returns, since nobody dials the forgotten.
     @Test func `a member forgotten after three days is still dialled, and rejoins`() {
         var tuning = GossipTuning()
         tuning.failedRetention = .seconds(90)
@@ -53,7 +53,7 @@ import Vocabulary
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
 
-    /// Class: members that left are never dialled again, although they have returned unnoticed.
+    /// Elsewhere: members that left are never dialled again, although they have returned unnoticed.
     @Test func `members that left are rediscovered after an unnoticed return`() {
         let cluster = joined(5, seed: 3)
         for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
@@ -66,7 +66,7 @@ import Vocabulary
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
 
-    /// Class: a half-dead node that can speak and not be spoken to poisons all others.
+    /// Elsewhere: a half-dead node that can speak and not be spoken to poisons all others.
     @Test func `an unreachable new member is reported, and never gossiped`() {
         let cluster = Simulator(6, seed: 4, seeds: 2)
         for index in 0..<5 { cluster.start(index) }
@@ -80,7 +80,7 @@ import Vocabulary
         }
     }
 
-    /// Class: a firewall that passes only TCP.
+    /// Elsewhere: a firewall that passes only TCP.
     @Test func `members without datagrams join, refute a suspicion and leave`() {
         let cluster = Simulator(3, seed: 4, seeds: 2)
         cluster.conditions.loss = 1
@@ -105,10 +105,10 @@ import Vocabulary
         #expect(cluster.state(of: 2, seenBy: 0) == .left)
     }
 
-    /// Class: an advertised address that only its owner can use, behind NAT or in a container.
+    /// Elsewhere: an advertised address that only its owner can use, behind NAT or in a container.
     @Test func `a new member at a wrong address is reported as unreachable, not as a member`() {
         let cluster = joined(3, seed: 5)
-        let lost = claim("n9", at: "172.17.0.2:7946", .alive, by: "n9")
+        let lost = statement(about: "n9", at: "172.17.0.2:7946", .alive, by: "n9")
         cluster.sendEvent(.packet([lost], from: stranger), on: 0)
         cluster.run(for: .seconds(5))
         #expect(
@@ -120,15 +120,16 @@ import Vocabulary
         #expect(cluster.nodes[0].machine.gauges.newcomers == 0)
     }
 
-    /// Class: rebroadcast storms and queues without bound.
+    /// Elsewhere: rebroadcast storms and queues without bound.
     @Test func `ten thousand updates about five members queue at most one entry each`() {
         let cluster = joined(5, seed: 6)
         var chance = SeededGenerator(seed: 6)
         for round in 0..<10_000 {
             let states = [MemberState.alive, .suspect, .failed]
             let state = states[Int.random(in: 0..<3, using: &chance)]
-            let frame = claim(
-                "n\(Int.random(in: 1..<5, using: &chance))",
+            let frame = statement(
+                about:
+                    "n\(Int.random(in: 1..<5, using: &chance))",
                 at: "10.0.0.1:7946",
                 boot: 1_000 + UInt64(round / 100),
                 state
@@ -138,20 +139,22 @@ import Vocabulary
         #expect(cluster.nodes[0].machine.gauges.broadcasts <= 5)
     }
 
-    /// Class: what is left is never forgotten, until newcomers cannot take the state in.
+    /// Elsewhere: what is left is never forgotten, until newcomers cannot take the state in.
     @Test func `a bounded number of departed members is remembered, and sent to no member`() {
         let cluster = joined(3, seed: 7)
         for index in 0..<5_000 {
-            let frame = claim("gone-\(index)", at: "10.8.0.\(index):1", .left)
+            let frame = statement(about: "gone-\(index)", at: "10.8.0.\(index):1", .left)
             cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         }
+        // Beside its two peers it keeps 64 departed members, and up to twice that between
+        // clean-ups.
         #expect(cluster.nodes[0].machine.gauges.members <= 2 + 2 * 64)
         cluster.run(for: .seconds(130))
         #expect(cluster.nodes[0].machine.gauges.members <= 2 + 64)
         #expect(cluster.areViewsEqual)
     }
 
-    /// Class: a message longer than a packet waits for ever, or is sent and never arrives.
+    /// Elsewhere: a message longer than a packet waits for ever, or is sent and never arrives.
     @Test func `an update too long for a packet is not queued, and spreads by state sync`() {
         let cluster = joined(3, seed: 8)
         let tags = Dictionary(
@@ -159,7 +162,7 @@ import Vocabulary
                 ("key-\($0)", String(repeating: "x", count: 400))
             }
         )
-        let frame = claim("n9", .alive, by: "n1", tags: tags)
+        let frame = statement(about: "n9", .alive, by: "n1", tags: tags)
         cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         cluster.run(for: .milliseconds(300))
         #expect(cluster.nodes[0].machine.gauges.broadcasts == 0)
@@ -168,7 +171,7 @@ import Vocabulary
         #expect(cluster.violations.isEmpty)
     }
 
-    /// Class: an outdated copy brings back what was deleted.
+    /// Elsewhere: an outdated copy brings back what was deleted.
     @Test func `a member that left is not revived by a peer with stale state`() {
         let cluster = joined(4, seed: 9)
         guard let old = cluster.member(3, seenBy: 0) else { return #expect(Bool(false)) }
@@ -182,7 +185,7 @@ import Vocabulary
         for index in 0..<3 { #expect(cluster.state(of: 3, seenBy: index) == .left) }
     }
 
-    /// Class: heartbeats measured with a clock that people and machines set.
+    /// Elsewhere: heartbeats measured with a clock that people and machines set.
     @Test func `wall clock jumps of hours in either direction cause no suspicion`() {
         let cluster = joined(5, seed: 10)
         for round in 0..<20 {
@@ -195,7 +198,7 @@ import Vocabulary
         }
     }
 
-    /// Class: a cloned machine makes its name flap for ever.
+    /// Elsewhere: a cloned machine makes its name flap for ever.
     @Test func `of two processes with one name, one remains without flapping`() {
         for epoch in [999, 1_000, 1_001] as [UInt64] {
             let cluster = joined(4, seed: 11)
@@ -215,7 +218,7 @@ import Vocabulary
         }
     }
 
-    /// Class: a node that moves is refused, or its old address is dialled for ever.
+    /// Elsewhere: a node that moves is refused, or its old address is dialled for ever.
     @Test func `a member that returns at a new address is found there`() {
         let cluster = joined(5, seed: 12)
         let address = PeerAddress("10.7.0.1:7946")
@@ -226,7 +229,7 @@ import Vocabulary
         }
     }
 
-    /// Class: heavy loss ends in everybody accusing everybody.
+    /// Elsewhere: heavy loss ends in everybody accusing everybody.
     @Test func `20 per cent packet loss causes few suspicions and no failures`() {
         let cluster = joined(30, seed: 13)
         cluster.conditions.loss = 0.2
@@ -235,7 +238,7 @@ import Vocabulary
         #expect(cluster.violations.isEmpty)
     }
 
-    /// Class: a process that hangs is never found out, since its host still answers.
+    /// Elsewhere: a process that hangs is never found out, since its host still answers.
     @Test func `a permanently stopped process is detected within fifteen seconds`() {
         let cluster = joined(10, seed: 15)
         cluster.freeze(4, for: .seconds(600))
@@ -250,17 +253,17 @@ import Vocabulary
         #expect(took != nil)
     }
 
-    /// Class: members that cannot receive accuse healthy ones.
+    /// Elsewhere: members that cannot receive accuse healthy ones.
     @Test func `an accusation by a member that is itself unhealthy causes no suspicion`() {
         let cluster = joined(5, seed: 14)
         guard let accuser = cluster.member(1, seenBy: 0) else { return #expect(Bool(false)) }
-        func accuse(_ burden: UInt8) -> MemberState? {
+        func accuse(_ healthScore: UInt8) -> MemberState? {
             var machine = cluster.nodes[0].machine
             let sender = Sender(
                 name: accuser.name,
                 bootEpoch: accuser.bootEpoch,
                 position: .start,
-                health: PeerHealth(healthScore: burden)
+                health: PeerHealth(healthScore: healthScore)
             )
             var accused = cluster.member(3, seenBy: 0)
             accused?.version.state = .suspect
@@ -272,6 +275,7 @@ import Vocabulary
             _ = machine.handle(.packet(frames, from: accuser.address), at: cluster.time)
             return machine.members.first { $0.name == accused.name }?.state
         }
+        // A member counts as unhealthy from a health score of 4.
         #expect(accuse(3) == .suspect)
         #expect(accuse(4) == .alive)
     }

@@ -80,6 +80,7 @@ import Vocabulary
         let (packets, bytes) = (cluster.packets, cluster.bytes)
         cluster.run(for: .seconds(20))
         let sent = cluster.packets - packets
+        // 20 seconds, 50 nodes, and up to 4.5 packets a second.
         #expect(sent <= 20 * 50 * 9 / 2)
         // Each packet is sealed, which adds 34 bytes.
         #expect(cluster.bytes - bytes + 34 * sent <= 20 * 50 * 500)

@@ -173,6 +173,7 @@ import Vocabulary
         let cluster = Simulator(6, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
+        // The simulation begins at 1,000 s, so this freezes it for 20 s.
         cluster.nodes[2].frozenUntil = MonotonicInstant(sinceBoot: .seconds(1_025))
         cluster.run(for: .seconds(20.5))
         #expect(cluster.nodes[2].notes.contains { if case .stalled = $0 { true } else { false } })
@@ -344,6 +345,7 @@ import Vocabulary
         cluster.run(for: .seconds(20))
         let (packets, bytes) = (cluster.packets, cluster.bytes)
         cluster.run(for: .seconds(20))
+        // 20 seconds and 10 members.
         #expect(cluster.packets - packets < 20 * 10 * 6)
         #expect(cluster.bytes - bytes < 20 * 10 * 1_000)
     }

@@ -18,7 +18,7 @@ import Vocabulary
         return (cluster, next)
     }
 
-    private func have(_ head: Position, _ peer: Member) -> GossipEvent {
+    private func announcement(_ head: Position, _ peer: Member) -> GossipEvent {
         let sender = Sender(name: peer.name, bootEpoch: peer.bootEpoch, position: head)
         return .packet([.have(sender)], from: peer.address)
     }
@@ -28,7 +28,10 @@ import Vocabulary
     }
 
     /// Wakes `machine` until it sends a request, for at most a second.
-    private func question(
+    ///
+    /// Returns the revision of a request by datagram, or the number of one on a stream, and the
+    /// peer that is asked.
+    private func nextRequest(
         of machine: inout GossipMachine,
         _ now: inout MonotonicInstant
     ) -> (want: Revision?, stream: UInt64?, from: PeerAddress?) {
@@ -93,8 +96,8 @@ import Vocabulary
         var now = cluster.time
         let peer = members(of: machine)[0]
         let head = try #require(next.last).position
-        _ = machine.handle(have(head, peer), at: now)
-        let asked = question(of: &machine, &now)
+        _ = machine.handle(announcement(head, peer), at: now)
+        let asked = nextRequest(of: &machine, &now)
         #expect(asked.want == machine.position.revision)
         #expect(asked.from == peer.address)
         let sender = Sender(name: peer.name, bootEpoch: peer.bootEpoch, position: head)
@@ -121,9 +124,9 @@ import Vocabulary
         var machine = cluster.nodes[0].machine
         var now = cluster.time
         let peer = members(of: machine)[0]
-        _ = machine.handle(have(try #require(next.last).position, peer), at: now)
-        #expect(question(of: &machine, &now).want != nil)
-        let again = question(of: &machine, &now)
+        _ = machine.handle(announcement(try #require(next.last).position, peer), at: now)
+        #expect(nextRequest(of: &machine, &now).want != nil)
+        let again = nextRequest(of: &machine, &now)
         #expect(again.stream != nil)
         #expect(again.from == peer.address)
     }
@@ -134,9 +137,9 @@ import Vocabulary
         var now = cluster.time
         let peers = members(of: machine)
         let head = try #require(next.last).position
-        _ = machine.handle(have(head, peers[0]), at: now)
-        _ = machine.handle(have(head, peers[1]), at: now)
-        let asked = question(of: &machine, &now)
+        _ = machine.handle(announcement(head, peers[0]), at: now)
+        _ = machine.handle(announcement(head, peers[1]), at: now)
+        let asked = nextRequest(of: &machine, &now)
         let source = try #require(peers.first { $0.address == asked.from })
         // It has lost what it announced, as after the end of its process.
         let sender = Sender(
@@ -146,7 +149,7 @@ import Vocabulary
         )
         _ = machine.handle(.packet([.endOfBatches(sender)], from: source.address), at: now)
         let began = now
-        let other = question(of: &machine, &now)
+        let other = nextRequest(of: &machine, &now)
         #expect(other.want != nil)
         #expect(other.from != source.address)
         #expect(began.duration(to: now) <= .milliseconds(50))
@@ -162,8 +165,8 @@ import Vocabulary
         let peers = cluster.nodes[1].machine.members.filter { $0.name == NodeName("n2") }
         let peer = try #require(peers.first)
         let last = try #require(next.last)
-        _ = machine.handle(have(last.position, peer), at: now)
-        #expect(question(of: &machine, &now).want == nil)
+        _ = machine.handle(announcement(last.position, peer), at: now)
+        #expect(nextRequest(of: &machine, &now).want == nil)
     }
 }
 

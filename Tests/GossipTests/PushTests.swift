@@ -37,7 +37,7 @@ private struct Publisher {
             handleEvent(.packet([.statement(statement)], from: address))
         }
         // Probes are not what this is about: nobody answers, and within this time nobody is failed.
-        pass(.milliseconds(50))
+        advance(by: .milliseconds(50))
         sent = []
     }
 
@@ -56,7 +56,7 @@ private struct Publisher {
     }
 
     /// Lets time go by, with every alarm at its instant.
-    mutating func pass(_ duration: Duration) {
+    mutating func advance(by duration: Duration) {
         let end = now.advanced(by: duration)
         while let due = alarms.min(), due <= end {
             alarms.removeAll { $0 <= due }
@@ -118,7 +118,7 @@ extension Publisher.Sent {
         let before = publisher.now
         let batch = publisher.publish(body: 150)
         // What is due now is carried out now, be it by a wake.
-        publisher.pass(.zero)
+        publisher.advance(by: .zero)
         let pushes = publisher.pushes
         #expect(pushes.allSatisfy { $0.batches == [batch] && $0.at == before })
         let addresses = pushes.map(\.address)
@@ -134,7 +134,7 @@ extension Publisher.Sent {
         for _ in 0..<20 {
             let before = publisher.pushes.count
             publisher.publish(body: 150)
-            publisher.pass(.milliseconds(30))
+            publisher.advance(by: .milliseconds(30))
             let addresses = publisher.pushes[before...].map(\.address)
             #expect(addresses.contains(PeerAddress("10.0.0.1:1")), "n1 comes after me")
             others.formUnion(addresses)
@@ -150,9 +150,9 @@ extension Publisher.Sent {
         var publisher = Publisher()
         for _ in 0..<count {
             publisher.publish(body: body)
-            publisher.pass(.microseconds(100))
+            publisher.advance(by: .microseconds(100))
         }
-        publisher.pass(.milliseconds(300))
+        publisher.advance(by: .milliseconds(300))
         let limit = publisher.tuning.packetLimit
         for packet in publisher.sent {
             #expect(PacketCodec.encode(packet.frames).count <= limit)
@@ -174,7 +174,7 @@ extension Publisher.Sent {
         let moments = Set(publisher.pushes.map(\.at)).count
         let span = Duration.microseconds(100) * count
         #expect(moments <= 2 + Int(span / publisher.tuning.pushWindow))
-        // The member that got the latest message was sent the last revision.
+        // The end of the burst has reached several members, by a push or by an announcement.
         let head = publisher.list.position.revision
         #expect(publisher.told.values.count { $0 == head } >= 5)
     }
@@ -184,7 +184,7 @@ extension Publisher.Sent {
         let count = 100
         for number in 0..<count {
             publisher.publish(body: 150)
-            publisher.pass(.milliseconds(number % 5 == 4 ? 20 : 9))
+            publisher.advance(by: .milliseconds(number % 5 == 4 ? 20 : 9))
         }
         let moments = Set(publisher.pushes.map(\.at)).count
         #expect(moments < count * 2 / 3)
@@ -193,10 +193,10 @@ extension Publisher.Sent {
     @Test func `are pushed at once again after the burst`() {
         var publisher = Publisher()
         for _ in 0..<500 { publisher.publish(body: 150) }
-        publisher.pass(.milliseconds(500))
+        publisher.advance(by: .milliseconds(500))
         let before = publisher.now
         let batch = publisher.publish(body: 150)
-        publisher.pass(publisher.tuning.longestPushWindow)
+        publisher.advance(by: publisher.tuning.longestPushWindow)
         let push = publisher.pushes.last { $0.batches.contains(batch) }
         #expect(push.map { before.duration(to: $0.at) <= publisher.tuning.pushWindow } == true)
     }

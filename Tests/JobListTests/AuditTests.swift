@@ -26,7 +26,9 @@ import Vocabulary
         }
     }
 
-    /// Changes the file behind the replica's back.
+    /// Changes the file behind the replica's back, and opens it again.
+    ///
+    /// Rows are numbered from 1, so row 20 is `job-000019`.
     func damage(_ replica: Replica, _ sql: String) async throws -> Replica {
         await replica.close()
         do {

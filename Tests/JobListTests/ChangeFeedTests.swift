@@ -21,7 +21,8 @@ import Vocabulary
         feed = ChangeFeed(replica, settings: settings)
     }
 
-    /// The items as text, until the cursor has nothing new for a moment.
+    /// Reads until the cursor repeats its bookmark, and returns the items as text, such as `put
+    /// job-000001 1.2`.
     func drain(_ cursor: FeedCursor) async throws -> [String] {
         var words: [String] = []
         while true {
@@ -73,6 +74,7 @@ import Vocabulary
                 "delete job-000018 1.23", "bookmark 1.23",
             ]
         )
+        // The listing has all jobs but those two, and then come the five items above.
         #expect(words.count == 18 + 5)
     }
 

@@ -121,6 +121,7 @@ import Vocabulary
         "\(outline.map { "\($0)" } ?? "none") \(revision) \(created)"
     }
 
+    /// What the columns say, read page by page.
     private func actual(_ replica: Replica, limit: Int = 7) async throws -> [UID: String] {
         var rows: [UID: String] = [:]
         var outlines: [Int64: JobOutline] = [:]
@@ -147,11 +148,12 @@ import Vocabulary
     }
 
     /// How many outlines there are, and how many users they think they have.
-    private func outlineCounts() throws -> [Int64] {
+    private func outlineCounts() throws -> (outlines: Int64, users: Int64) {
         let connection = try Connection(path: folder.database, isReadOnly: true)
-        return try ["count(*)", "coalesce(sum(users), 0)"].map { word in
-            try connection.query("SELECT \(word) FROM outline") { $0.integer(0) }[0]
+        func select(_ total: String) throws -> Int64 {
+            try connection.query("SELECT \(total) FROM outline") { $0.integer(0) }[0]
         }
+        return try (select("count(*)"), select("coalesce(sum(users), 0)"))
     }
 
     /// Edits at random: puts of jobs and others, deletions, bodies that nobody understands.
@@ -181,11 +183,11 @@ import Vocabulary
             }
             let counts = try outlineCounts()
             let readable = expected(history.records).values.filter { !$0.hasPrefix("none") }
-            #expect(counts[1] == Int64(readable.count))
-            #expect(counts[0] <= counts[1])
+            #expect(counts.users == Int64(readable.count))
+            #expect(counts.outlines <= counts.users)
             try await replica.install(history.records, at: history.head)
             #expect(try await actual(replica) == expected(history.records), "seed \(seed)")
-            #expect(try outlineCounts()[1] == Int64(readable.count))
+            #expect(try outlineCounts().users == Int64(readable.count))
             let gone = history.records.filter { !$0.isDeleted }.map(\.key).prefix(5)
             _ = try await replica.fix(gone.map { ($0, nil) })
             #expect(try await actual(replica) == expected(try await replica.everything()))
@@ -247,6 +249,7 @@ import Vocabulary
         let version = ReplicaVersion(position: .start, changeCount: 0)
         for key in 0..<4 { cache.keep(key, of: key, bytes: 400_000, at: version) }
         cache.keep(4, of: 4, bytes: 2 << 20, at: version)
+        // Only the last two of 400 kB fit, and the one of 2 MiB is not kept at all.
         #expect((0...4).compactMap { cache.content(of: $0, at: version) } == [2, 3])
     }
 

@@ -27,7 +27,8 @@ import Vocabulary
         var settings = FeedSettings()
         settings.futureTimeout = .milliseconds(30)
         settings.pageLimit = pageLimit
-        // A test's history is from another year.
+        // The history has fixed dates, so only a huge limit keeps watchers from counting as
+        // lagging.
         settings.lagAge = .seconds(3_600_000_000)
         return ChangeFeed(replica, settings: settings)
     }
@@ -52,44 +53,48 @@ import Vocabulary
             let feed = feed(replica, pageLimit: Int.random(in: 1...9, using: &random))
             var history = History()
             var known: [ObjectKey: ObjectRecord] = [:]
-            var seen: [Revision: Int] = [:]
-            var place = Revision.zero
+            var recordsPerRevision: [Revision: Int] = [:]
+            var resumeAt = Revision.zero
             for _ in 0..<30 {
                 let before = history.batches.count
                 history.commitAtRandom(Int.random(in: 0...6, using: &random), using: &random)
                 _ = try await replica.apply(Array(history.batches[before...]))
                 // Each round another cursor goes on where the last one was left.
-                let cursor = feed.cursor(since: place, mode: mode)
+                let cursor = feed.cursor(since: resumeAt, mode: mode)
                 for _ in 0..<Int.random(in: 1...3, using: &random) {
                     for item in try await cursor.next(timeout: .zero) {
                         switch item {
                         case .put(let record), .delete(let record):
-                            #expect(record.revision > place, "seed \(seed)")
+                            #expect(record.revision > resumeAt, "seed \(seed)")
                             known[record.key] = record
-                            seen[record.revision, default: 0] += 1
+                            recordsPerRevision[record.revision, default: 0] += 1
                         case .bookmark(let revision):
                             #expect(revision == cursor.resumable, "seed \(seed)")
                         case .lagging: Issue.record("seed \(seed)")
                         }
                     }
-                    place = try #require(cursor.resumable)
+                    resumeAt = try #require(cursor.resumable)
                 }
             }
-            let last = feed.cursor(since: place, mode: mode)
+            let last = feed.cursor(since: resumeAt, mode: mode)
             for item in try await drain(last, to: history.head.revision) {
-                if case .put(let record) = item { known[record.key] = record }
-                if case .delete(let record) = item { known[record.key] = record }
-                if case .put(let record) = item { seen[record.revision, default: 0] += 1 }
-                if case .delete(let record) = item { seen[record.revision, default: 0] += 1 }
+                switch item {
+                case .put(let record), .delete(let record):
+                    known[record.key] = record
+                    recordsPerRevision[record.revision, default: 0] += 1
+                case .bookmark, .lagging: break
+                }
             }
             #expect(known == history.objects, "seed \(seed)")
             if mode == .every {
+                // Only this mode delivers every record; `latest` leaves out those that were
+                // replaced.
                 let all = Dictionary(
                     uniqueKeysWithValues: history.batches.map {
                         ($0.position.revision, $0.records.count)
                     }
                 )
-                #expect(seen == all, "seed \(seed)")
+                #expect(recordsPerRevision == all, "seed \(seed)")
             }
         }
     }
@@ -127,6 +132,7 @@ import Vocabulary
         let items = try await drain(cursor, to: history.head.revision)
         #expect(
             items.map(\.words) == [
+                // Revisions 1 to 3 made the jobs, 4 to 53 edited one, and 54 deleted another.
                 "put job-000000 1.1", "put job-000001 1.53", "delete job-000002 1.54",
                 "bookmark 1.54",
             ]
@@ -222,6 +228,7 @@ import Vocabulary
         let items = try await drain(cursor, to: history.head.revision)
         #expect(items.first == .lagging(behind: 60, head: history.head.revision))
         #expect(items.count { if case .lagging = $0 { true } else { false } } == 1)
+        // This one is only 14 revisions behind, fewer than the limit of 20.
         let near = ChangeFeed(replica, settings: settings)
             .cursor(since: history.batches[45].position.revision)
         #expect(
@@ -235,7 +242,7 @@ import Vocabulary
         #expect(try await old.next(timeout: .zero).first?.words.hasPrefix("lagging 60") == true)
     }
 
-    // Where the feed of another store failed. Numbers are those of its public reports.
+    // MARK: Bugs of etcd's feed, each with the number of its issue there
 
     @Test(.tags(.randomized))
     func `etcd 15237 and 17557: no bookmark runs ahead of what was delivered`() async throws {
@@ -247,27 +254,28 @@ import Vocabulary
             var history = History()
             let start = Bool.random(using: &random) ? nil : Revision.zero
             let cursor = feed.cursor(since: start)
-            var handed: Set<Revision> = []
+            var delivered: Set<Revision> = []
             for _ in 0..<60 {
                 let before = history.batches.count
                 history.commitAtRandom(Int.random(in: 0...3, using: &random), using: &random)
                 _ = try await replica.apply(Array(history.batches[before...]))
                 for item in try await cursor.next(timeout: .zero) {
                     guard case .bookmark(let revision) = item else {
-                        if let revision = item.revision { handed.insert(revision) }
+                        if let revision = item.revision { delivered.insert(revision) }
                         continue
                     }
+                    // A batch must have come before the bookmark, unless later ones have replaced
+                    // all its records.
                     let due = history.batches.filter { batch in
                         batch.position.revision <= revision
                             && batch.records.contains { history.objects[$0.key] == $0 }
                     }
-                    #expect(
-                        due.allSatisfy { batch in
-                            handed.contains(batch.position.revision)
-                                || batch.records.allSatisfy(\.isDeleted) && start == nil
-                        },
-                        "seed \(seed)"
-                    )
+                    let missing = due.filter { batch in
+                        // A watch without a start begins with a listing, which has no deletions.
+                        let isExcused = start == nil && batch.records.allSatisfy(\.isDeleted)
+                        return !isExcused && !delivered.contains(batch.position.revision)
+                    }
+                    #expect(missing.isEmpty, "seed \(seed)")
                 }
             }
         }
@@ -282,6 +290,7 @@ import Vocabulary
         let replica = try replica(keptBatches: 10)
         _ = try await replica.apply(Array(history.batches[..<10]))
         let cursor = feed(replica).cursor(since: .zero, mode: mode)
+        // It reads one page of seven, and then falls behind.
         #expect(try await cursor.next(timeout: .zero).count == 7)
         history.commit([(History.key("job-000008"), nil)])
         history.commitJobs(100)
@@ -378,16 +387,17 @@ import Vocabulary
         let feed = feed(replica, pageLimit: 100)
         let filter = FeedFilter(tenants: ["nobody"])
         let cursor = feed.cursor(since: history.head.revision, filter: filter)
-        var place = history.head.revision
+        var resumeAt = history.head.revision
         for _ in 0..<20 {
             history.commitJobs(9)
             for batch in history.batches.suffix(9) { _ = try await replica.apply([batch]) }
             for item in try await cursor.next(timeout: .zero) {
-                if case .bookmark(let revision) = item { place = revision }
+                if case .bookmark(let revision) = item { resumeAt = revision }
             }
         }
         #expect(await replica.horizon > history.batches[100].position.revision)
-        try await feed.cursor(since: place, filter: filter).prepare()
+        // This would throw if the last bookmark had been compacted.
+        try await feed.cursor(since: resumeAt, filter: filter).prepare()
     }
 }
 

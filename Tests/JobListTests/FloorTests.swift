@@ -23,7 +23,9 @@ import Vocabulary
     {
         var history = History()
         history.commitJobs(100)
+        // Roughly the bytes of one batch.
         let size = 150
+        // The three limits, and how many of the 100 batches are kept under them.
         for (count, age, bytes, expected) in [
             (1_000, Duration.seconds(60), 1 << 30, 100...100),
             (50, .seconds(60), 1 << 30, 50...50),

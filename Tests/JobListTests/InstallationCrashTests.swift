@@ -31,21 +31,22 @@ import Vocabulary
         _ = try await replica.apply(old.batches)
     }
 
-    /// All of the new list beside the old one, which changes from now on.
+    /// Loads all of the new list beside the old one, without putting it in use.
     private func loaded() async throws -> ReplicaBuilder {
         let installation = try await replica.beginInstallation()
         try await installation.add(SnapshotChunk(new.records, at: new.head, isLast: true))
         return try #require(installation as? ReplicaBuilder)
     }
 
-    private func image() throws -> ListFolder {
+    /// A copy of the folder as a crash at this moment would leave it.
+    private func crashImage() throws -> ListFolder {
         let image = try ListFolder()
         try folder.image(to: image)
         return image
     }
 
-    /// What the next process finds in `image`, which it can go on with.
-    private func expect(
+    /// Expects that the next process finds `history` in `image`, and can continue it.
+    private func expectList(
         _ history: History,
         in image: ListFolder,
         sourceLocation: SourceLocation = #_sourceLocation
@@ -76,53 +77,53 @@ import Vocabulary
     {
         let installation = try await replica.beginInstallation()
         let copy = try #require(installation as? ReplicaBuilder)
-        try await expect(old, in: try image())
+        try await expectList(old, in: try crashImage())
         let half = Array(new.records.prefix(40))
         try await copy.add(SnapshotChunk(half, at: new.head, isLast: false))
-        try await expect(old, in: try image())
+        try await expectList(old, in: try crashImage())
         let rest = Array(new.records.dropFirst(40))
         try await copy.add(SnapshotChunk(rest, at: new.head, isLast: true))
-        try await expect(old, in: try image())
+        try await expectList(old, in: try crashImage())
         _ = try await copy.finalize()
         // Whole and on the disk: and still it is not the list before it has its name.
-        try await expect(old, in: try image())
+        try await expectList(old, in: try crashImage())
     }
 
     @Test func `is the old list between its closing and the renaming`() async throws {
         let (path, _) = try await loaded().finalize()
-        let fresh = try image()
+        let fresh = try crashImage()
         await replica.close()
-        let closed = try image()
+        let closed = try crashImage()
         #expect(try !closed.files.contains("replica.db-wal"))
         try FileManager.default.copyItem(
             atPath: "\(fresh.path)/\((path as NSString).lastPathComponent)",
             toPath: "\(closed.path)/\((path as NSString).lastPathComponent)"
         )
-        try await expect(old, in: closed)
+        try await expectList(old, in: closed)
     }
 
     @Test func `is the new list from the renaming on`() async throws {
         let (path, position) = try await loaded().finalize()
         #expect(position == new.head)
-        let fresh = try image()
+        let fresh = try crashImage()
         await replica.close()
-        let renamed = try image()
+        let renamed = try crashImage()
         try FileManager.default.removeItem(atPath: renamed.database)
         try FileManager.default.copyItem(
             atPath: "\(fresh.path)/\((path as NSString).lastPathComponent)",
             toPath: renamed.database
         )
-        try await expect(new, in: renamed)
+        try await expectList(new, in: renamed)
     }
 
     @Test func `is the new list once it is in use, and with what came after it`() async throws {
         _ = try await loaded()
         #expect(try await replica.finishInstallation() == new.head)
-        try await expect(new, in: try image())
+        try await expectList(new, in: try crashImage())
         var later = new
         later.commitJobs(3)
         _ = try await replica.apply(Array(later.batches.suffix(3)))
-        try await expect(later, in: try image())
+        try await expectList(later, in: try crashImage())
     }
 
     @Test func `never combines the new list with the old write-ahead log`() async throws {
@@ -133,13 +134,13 @@ import Vocabulary
             try guest.run("BEGIN")
             _ = try guest.query("SELECT count(*) FROM object") { $0.integer(0) }
             await #expect(throws: ReplicaError.self) { _ = try await replica.finishInstallation() }
-            try await expect(old, in: try image())
+            try await expectList(old, in: try crashImage())
             #expect(try await replica.everything() == old.records)
             try guest.run("COMMIT")
         }
         // The new list was kept, whole as it is.
         _ = try await replica.beginInstallation()
         #expect(try await replica.finishInstallation() == new.head)
-        try await expect(new, in: try image())
+        try await expectList(new, in: try crashImage())
     }
 }

@@ -107,7 +107,7 @@ import Vocabulary
         #expect(try await replica.finishInstallation() == history.head)
         #expect(try await replica.everything() == history.records)
         #expect(await replica.count == history.records.count { !$0.isDeleted })
-        // What was applied again while installing is history that can be passed on.
+        // The changes that were replayed during the installation are kept, and can be passed on.
         let start = history.batches[60].position.revision
         let kept = try await replica.changes(after: start, limit: 99)
         #expect(kept == Array(history.batches[61...]))

@@ -61,6 +61,7 @@ import Vocabulary
         settings.tombstonesKept = .zero
         let replica = try Replica(settings)
         _ = try await replica.apply(history.batches)
+        // Of 101 batches, the 50 after this one are kept.
         #expect(await replica.horizon == history.batches[50].position.revision)
         history.commitJobs(60)
         for batch in history.batches[101...] { _ = try await replica.apply([batch]) }
@@ -74,6 +75,7 @@ import Vocabulary
         }
         // The tombstone of a deletion below the floor is of no use to anybody.
         #expect(try await replica.everything().contains { $0.isDeleted } == false)
+        // 160 jobs were made, and one was deleted.
         #expect(await replica.count == 159)
     }
 

@@ -24,7 +24,8 @@ import Vocabulary
         tailer = StoreTailer(store: store, list: replica, settings: settings)
     }
 
-    var calls: [String] {
+    /// Returns the calls that the store has had since the last time, and forgets them.
+    func takeCalls() -> [String] {
         store.state.withLock { state in
             defer { state.calls = [] }
             return state.calls
@@ -40,12 +41,19 @@ import Vocabulary
     @Test func `a fresh copy starts from a snapshot, then follows page by page`() async throws {
         store.edit { $0.history.commitJobs(25) }
         try await expectCaughtUp()
-        #expect(calls.filter { $0.hasPrefix("snapshot") }.count == 4)
+        // Three pages of up to ten records, and an empty one.
+        #expect(takeCalls().filter { $0.hasPrefix("snapshot") }.count == 4)
         store.edit { $0.history.commitJobs(20) }
         try await expectCaughtUp()
-        #expect(calls == ["pulse", "changes 1.25", "changes 1.32", "changes 1.39", "changes 1.45"])
+        #expect(
+            takeCalls() == [
+                "pulse", "changes 1.25", "changes 1.32", "changes 1.39", "changes 1.45",
+            ]
+        )
     }
 
+    /// A row has the objects that the replica has, the sizes of the commits that it has missed, and
+    /// whether it loads a snapshot instead of those.
     @Test(arguments: [
         (1, [10, 10, 10, 10, 10], true), (1, [9, 9, 9, 9], false),
         (300, [10, 10, 10, 10, 10], false),
@@ -54,7 +62,7 @@ import Vocabulary
     func `a replica that is far behind loads a snapshot`(
         known: Int,
         commits: [Int],
-        isWhole: Bool
+        loadsSnapshot: Bool
     ) async throws {
         func commit(_ size: Int, _ prefix: Int) {
             store.edit {
@@ -63,7 +71,7 @@ import Vocabulary
         }
         commit(known, 99)
         try await expectCaughtUp()
-        _ = calls
+        _ = takeCalls()
         for (number, size) in commits.enumerated() { commit(size, number) }
         var settings = TailerSettings()
         settings.snapshotThreshold = 50
@@ -71,7 +79,7 @@ import Vocabulary
             await StoreTailer(store: store, list: replica, settings: settings).catchUp()
                 == .current(store.head)
         )
-        #expect(calls.contains { $0.hasPrefix("snapshot") } == isWhole)
+        #expect(takeCalls().contains { $0.hasPrefix("snapshot") } == loadsSnapshot)
         try await expectCaughtUp()
     }
 
@@ -79,6 +87,7 @@ import Vocabulary
         store.edit { $0.history.commitJobs(1) }
         try await expectCaughtUp()
         store.edit { $0.history.commitJobs(60) }
+        // A folder at its path keeps the second copy from being written.
         try FileStore.makeFolder(folder.database + ".fresh", mode: 0o700)
         var settings = TailerSettings()
         settings.snapshotThreshold = 50
@@ -90,9 +99,9 @@ import Vocabulary
     @Test func `an up-to-date replica costs one pulse`() async throws {
         store.edit { $0.history.commitJobs(2) }
         try await expectCaughtUp()
-        _ = calls
+        _ = takeCalls()
         try await expectCaughtUp()
-        #expect(calls == ["pulse"])
+        #expect(takeCalls() == ["pulse"])
     }
 
     @Test func `compacted history is replaced by a snapshot`() async throws {
@@ -123,12 +132,12 @@ import Vocabulary
                 return
             }
             #expect(why.contains(folder.database))
-            #expect(calls.contains { $0.hasPrefix("snapshot") })
+            #expect(takeCalls().contains { $0.hasPrefix("snapshot") })
             #expect(await tailer.catchUp() != .current(store.head))
             withExtendedLifetime(guest) {}
         }
         try await expectCaughtUp()
-        #expect(calls.allSatisfy { !$0.hasPrefix("snapshot") })
+        #expect(takeCalls().allSatisfy { !$0.hasPrefix("snapshot") })
     }
 
     @Test func `a list that changes while it is read ends at one consistent position`()

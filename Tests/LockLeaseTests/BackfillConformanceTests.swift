@@ -6,14 +6,14 @@ import Vocabulary
     private func order(
         _ job: ObjectRecord,
         _ seconds: [Int64],
-        isAgain: Bool = false,
-        isPlan: Bool = false
+        isRerun: Bool = false,
+        isDryRun: Bool = false
     ) -> BackfillOrder {
         BackfillOrder(
             job: job.key,
             scheduledTimes: seconds.map(StoreFixture.at),
-            isRerun: isAgain,
-            isDryRun: isPlan
+            isRerun: isRerun,
+            isDryRun: isDryRun
         )
     }
 
@@ -47,7 +47,7 @@ import Vocabulary
             verdicts == [.starts, .starts, .isUnknown, .starts, .starts, .starts, .isUpcoming]
         )
         #expect(try await fixture.store.pulse().pendingStarts == pulse + 1)
-        let due = try await fixture.due()
+        let due = try await fixture.dueStarts()
         #expect(due.map(\.key.scheduledTime) == [-120, -60, 120, 180, 240].map(StoreFixture.at))
         #expect(due.allSatisfy { $0.cause == .backfill(by: "ann") && $0.key.attempt == 1 })
         let grant = try await fixture.claim(session, fixture.item(job, due[2])).grant()
@@ -77,7 +77,7 @@ import Vocabulary
                 == [.hasRun, .isInProgress, .isInProgress]
         )
         #expect(try await fixture.store.pendingStarts(of: job.uid).count == 1)
-        let again = order(job, wanted, isAgain: true)
+        let again = order(job, wanted, isRerun: true)
         #expect(
             try await fixture.store.backfill(again, id: fixture.request(), author: "bob")
                 == [.startsAgain, .isInProgress, .isInProgress]
@@ -89,7 +89,7 @@ import Vocabulary
         )
         #expect(pendingStart.key.scheduledTime == StoreFixture.at(60))
         #expect(pendingStart.key.attempt == 2)
-        // It waits now, so once more is not once more.
+        // The rerun is waiting now, so a second request adds nothing.
         #expect(
             try await fixture.store.backfill(again, id: fixture.request(), author: "bob")
                 == [.isInProgress, .isInProgress, .isInProgress]
@@ -103,17 +103,17 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         try await fixture.finish(session, grant)
-        let (id, again) = (fixture.request(), order(job, [0, 60], isAgain: true))
+        let (id, again) = (fixture.request(), order(job, [0, 60], isRerun: true))
         let first = try await fixture.store.backfill(again, id: id, author: "ann")
         #expect(first == [.starts, .startsAgain])
-        for pendingStart in try await fixture.due() {
+        for pendingStart in try await fixture.dueStarts() {
             let grant = try await fixture.claim(session, fixture.item(job, pendingStart)).grant()
             try await fixture.finish(session, grant)
         }
         #expect(try await fixture.other.backfill(again, id: id, author: "ann") == first)
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -121,7 +121,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put()
         let identity = try await fixture.store.identify()
-        let plan = order(job, [-60, 0, 60], isPlan: true)
+        let plan = order(job, [-60, 0, 60], isDryRun: true)
         #expect(
             try await fixture.store.backfill(plan, id: fixture.request(), author: "ann")
                 == [.starts, .starts, .isUpcoming]
@@ -139,6 +139,7 @@ import Vocabulary
     func `is listed as it is now, however long it is`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
+        // The first round adds 300 starts. Each round cancels one, and the next adds one again.
         for seconds in [Array<Int64>(-300..<0), [-400], [-500]] {
             _ = try await fixture.store.backfill(
                 order(job, seconds),
@@ -161,7 +162,7 @@ import Vocabulary
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(keep: 1))
         for start in stride(from: Int64(0), to: 180, by: 60) {
-            let grant = try await fixture.run(session, job, from: start, at: start + 60)
+            let grant = try await fixture.claimRun(session, job, from: start, at: start + 60)
             try await fixture.finish(session, grant)
         }
         _ = try await fixture.store.prune(StoreRetention())
@@ -174,7 +175,7 @@ import Vocabulary
             )
                 == [.isUnknown, .isUnknown, .hasRun]
         )
-        let again = order(job, seconds, isAgain: true)
+        let again = order(job, seconds, isRerun: true)
         #expect(
             try await fixture.store.backfill(again, id: fixture.request(), author: "ann")
                 == [.startsAgain, .startsAgain, .startsAgain]
@@ -202,17 +203,17 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid, isEnabled: false))
         let wanted = order(job, [-180, -120, -60])
         _ = try await fixture.store.backfill(wanted, id: fixture.request(), author: "ann")
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         let waiting = try await fixture.store.pendingStarts(of: job.uid)
         #expect(waiting.count == 3)
         #expect(try await fixture.claim(session, fixture.item(job, waiting[0])) == .disabled)
         let resumed = try await fixture.put()
         // One at a time, the oldest first.
         for seconds in [Int64(-180), -120, -60] {
-            let due = try await fixture.due()
+            let due = try await fixture.dueStarts()
             #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(seconds)])
             let grant = try await fixture.claim(session, fixture.item(resumed, due[0])).grant()
-            #expect(try await fixture.due().isEmpty)
+            #expect(try await fixture.dueStarts().isEmpty)
             try await fixture.finish(session, grant)
         }
     }

@@ -4,6 +4,8 @@ import LockLease
 import Testing
 
 @Suite struct `A refused batch` {
+    /// Eight items are halved until each bad one is alone; `calls` counts all the parts that are
+    /// sent.
     @Test(arguments: [
         (StoreError.refused("locked"), [5], 7), (.tooLarge("large"), [0, 7], 11),
         (.corrupt("damaged"), Array(0..<8), 15), (.refused("locked"), [], 1),

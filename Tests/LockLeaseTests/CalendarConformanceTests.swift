@@ -17,7 +17,7 @@ import Vocabulary
         let writes = try await fixture.store.identify().writes
         let late = fixture.item(job, from: 60, runs: [120], by: [freeze, old])
         #expect(try await fixture.claim(session, late) == .stale(current: new.revision))
-        // As much for a plan that starts nothing: it would pass over what is due now.
+        // So is a claim that starts nothing, since it would pass over what is due now.
         let empty = fixture.item(job, from: 60, runs: [], to: 120, by: [old, freeze])
         #expect(try await fixture.claim(session, empty) == .stale(current: new.revision))
         #expect(try await fixture.store.identify().writes == writes)

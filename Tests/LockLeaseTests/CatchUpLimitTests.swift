@@ -11,6 +11,8 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
+        // The limit is three runs for each catch-up. A row has the missed seconds of one claim, the
+        // second to which its catch-up goes on (`nil`: it ends here), and how many runs start.
         let claims: [(missed: [Int64], continuesThrough: Int64?, started: Int)] = [
             ([1, 2], 6, 2), ([3, 4], 6, 1), ([5, 6], nil, 0),
             ([7, 8, 9], 10, 3),

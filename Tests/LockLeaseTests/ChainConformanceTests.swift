@@ -11,6 +11,7 @@ import Vocabulary
         ],
         "alarm": ["after": ["c": "failed"]], "tidy": ["after": ["d": "ended"]],
     ]
+    /// `pay` has its own schedule, and waits up to 30 seconds for a success of `a`.
     private let pay: [String: Value] = [
         "a": [:], "pay": ["after": "a", "schedule": "@hourly", "within": "30s"],
     ]
@@ -20,13 +21,13 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, diamond)
-        flow.snapshot.needsInputs = true
-        try await flow.end(flow.tick("a"))
-        try await flow.end(flow.take("b"), as: .failed, ["rows": "1"])
-        try await flow.end(flow.take("c"))
-        #expect(try await flow.due() == ["b"])
-        try await flow.end(flow.take(), ["rows": "2", "other": "x"])
-        let joined = try await flow.take()
+        flow.claimContext.needsInputs = true
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.end(flow.claimDue("b"), as: .failed, ["rows": "1"])
+        try await flow.end(flow.claimDue("c"))
+        #expect(try await flow.dueJobs() == ["b"])
+        try await flow.end(flow.claimDue(), ["rows": "2", "other": "x"])
+        let joined = try await flow.claimDue()
         #expect(joined.map(\.inputs) == [["after.b.rows": "2"]])
         #expect(joined.first?.key.scheduledTime == StoreFixture.at(60))
         #expect(try await flow.skips("alarm") == [.after])
@@ -39,8 +40,8 @@ import Vocabulary
             ["a": [:], "b": ["after": "a"], "c": ["after": "a"], "d": ["after": ["b", "c"]]]
         )
         for minute: Int64 in 1...5 {
-            try await flow.end(flow.tick("a", minute: minute))
-            let ends = try await flow.take().map {
+            try await flow.end(flow.claimScheduled("a", minute: minute))
+            let ends = try await flow.claimDue().map {
                 Completion(
                     run: $0.run,
                     fence: $0.fence,
@@ -53,46 +54,46 @@ import Vocabulary
             async let one = flow.fixture.store.finish(flow.session, completions: [ends[0]])
             async let other = flow.fixture.other.finish(flow.session, completions: [ends[1]])
             _ = try await (one, other)
-            #expect(try await flow.due() == ["d"])
-            try await flow.end(flow.take())
+            #expect(try await flow.dueJobs() == ["d"])
+            try await flow.end(flow.claimDue())
         }
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `stops after a skip only the jobs that require a success`(_ backEnd: BackEnd) async throws
     {
         let flow = try await FlowFixture(backEnd, diamond)
-        try await flow.end(flow.tick("a"), as: .skipped)
-        #expect(try await flow.due() == ["tidy"])
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
+        try await flow.end(flow.claimScheduled("a"), as: .skipped)
+        #expect(try await flow.dueJobs() == ["tidy"])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `treats a lost run as a failure`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, diamond)
-        try await flow.end(flow.tick("a"))
-        try await flow.take()
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.claimDue()
         try await flow.fixture.expire(flow.session)
         _ = try await flow.fixture.other.takeOver(
             flow.session,
             by: flow.fixture.session("heir"),
             limit: 10
         )
-        #expect(try await flow.due() == ["alarm", "tidy"])
+        #expect(try await flow.dueJobs() == ["alarm", "tidy"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `retries only what failed and what follows`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, diamond)
-        try await flow.end(flow.tick("a"))
-        try await flow.end(flow.take("c"), as: .failed)
-        for _ in 1...2 { try await flow.end(flow.take()) }
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["c"])
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.end(flow.claimDue("c"), as: .failed)
+        for _ in 1...2 { try await flow.end(flow.claimDue()) }
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["c"])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
         for name in ["c", "d", "tidy"] {
-            #expect(try await flow.due() == [name])
-            try await flow.end(flow.take())
+            #expect(try await flow.dueJobs() == [name])
+            try await flow.end(flow.claimDue())
         }
     }
 
@@ -100,26 +101,26 @@ import Vocabulary
     func `that is killed starts nothing more, until it is retried`(_ backEnd: BackEnd) async throws
     {
         let flow = try await FlowFixture(backEnd, diamond)
-        try await flow.end(flow.tick("a"))
-        let open = try await flow.take("b")
-        #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["b", "c"])
+        try await flow.end(flow.claimScheduled("a"))
+        let open = try await flow.claimDue("b")
+        #expect(try await flow.jobsChanged(by: FlowOrder.kill) == ["b", "c"])
         #expect(
             try await flow.fixture.store.renew(flow.session).kills.map(\.run) == open.map(\.run)
         )
         try await flow.end(open, as: .killed)
-        #expect(try await flow.due() == [])
-        _ = try await flow.applyFlowOrder(FlowOrder.retry)
-        try await flow.end(flow.take())
-        #expect(try await flow.due() == ["d"])
+        #expect(try await flow.dueJobs() == [])
+        _ = try await flow.jobsChanged(by: FlowOrder.retry)
+        try await flow.end(flow.claimDue())
+        #expect(try await flow.dueJobs() == ["d"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `skips a paused job, and is backfilled as a whole`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, [:])
         try await flow.put(diamond, paused: "c")
-        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.claimScheduled("a"))
         #expect(try await flow.skips("c") == [.paused])
-        for _ in 1...2 { try await flow.end(flow.take()) }
+        for _ in 1...2 { try await flow.end(flow.claimDue()) }
         try await flow.put(diamond)
         let order = BackfillOrder(
             job: StoreFixture.key("a"),
@@ -127,8 +128,9 @@ import Vocabulary
             isRerun: true
         )
         _ = try await flow.fixture.store.backfill(order, id: flow.fixture.request(), author: "ann")
-        try await flow.end(flow.take())
-        #expect(try await flow.take().map(\.key.attempt) == [2, 1])
+        try await flow.end(flow.claimDue())
+        // `b` runs for the second time, and `c`, which was paused before, for the first.
+        #expect(try await flow.claimDue().map(\.key.attempt) == [2, 1])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -137,36 +139,37 @@ import Vocabulary
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)
         for due in [StoreFixture.at(60), StoreFixture.at(120)] {
-            flow.snapshot.lastDue[due] = [UID("uid-a"): due]
+            flow.claimContext.lastDue[due] = [UID("uid-a"): due]
         }
-        try await flow.tick("pay")
-        #expect(try await flow.due() == [])
-        try await flow.end(flow.tick("a"))
-        try await flow.end(flow.take("pay"))
-        try await flow.tick("pay", minute: 2)
+        try await flow.claimScheduled("pay")
+        #expect(try await flow.dueJobs() == [])
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.end(flow.claimDue("pay"))
+        try await flow.claimScheduled("pay", minute: 2)
         flow.fixture.advance(to: 150)
-        #expect(try await flow.take() == [])
+        #expect(try await flow.claimDue() == [])
         #expect(try await flow.skips("pay") == [.after])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `counts a run from before the jobs were linked`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, ["a": [:], "pay": [:]])
-        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.claimScheduled("a"))
         try await flow.put(pay)
-        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
-        try await flow.tick("pay")
-        #expect(try await flow.take().count == 1)
+        flow.claimContext.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
+        try await flow.claimScheduled("pay")
+        #expect(try await flow.claimDue().count == 1)
     }
 
     @Test func `keeps a bounded number of steps, and numbers attempts beyond them`() async throws {
         let flow = try await FlowFixture(.sqlite, ["a": [:], "b": ["after": "a"]])
         for minute: Int64 in 1...103 {
-            try await flow.end(flow.tick("a", minute: minute))
-            try await flow.end(flow.take(), as: .failed)
+            try await flow.end(flow.claimScheduled("a", minute: minute))
+            try await flow.end(flow.claimDue(), as: .failed)
         }
+        // Each of the two jobs keeps its newest 100 steps, and one index of them.
         #expect(try await flow.fixture.store.ledger(under: "local/flow/").count == 202)
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["b"])
-        #expect(try await flow.take().map(\.key.attempt) == [2])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["b"])
+        #expect(try await flow.claimDue().map(\.key.attempt) == [2])
     }
 }

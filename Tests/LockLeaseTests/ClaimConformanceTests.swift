@@ -8,7 +8,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(body: "{\"task\":1}")
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         #expect(grant.key == RunKey(job: job.uid, scheduledTime: StoreFixture.at(60)))
         #expect(grant.fence == FencingToken(1))
         #expect(grant.digest == job.digest)
@@ -26,7 +26,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (first, second) = (try await fixture.session("a"), try await fixture.session("b"))
         let job = try await fixture.put()
-        _ = try await fixture.run(first, job)
+        _ = try await fixture.claimRun(first, job)
         let writes = try await fixture.store.identify().writes
         let late = try await fixture.claim(second, fixture.item(job, runs: [60]))
         #expect(late == .taken(cursor: StoreFixture.at(60)))
@@ -54,6 +54,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
+        // The store accepts a claim up to 500 ms before its time.
         fixture.clock.advance(by: .milliseconds(59_499))
         let early = try await fixture.claim(session, fixture.item(job, runs: [60]))
         #expect(early == .early(clock: fixture.clock.now))
@@ -196,9 +197,11 @@ import Vocabulary
         let item = fixture.item(job, runs: [60, 120], cause: .catchUp)
         let both = try await fixture.claim(session, item).grants
         try await fixture.finish(session, both[0], as: .failed)
-        let retry = try await fixture.claim(session, fixture.item(job, fixture.due()[0])).grant()
+        let retry = try await fixture.claim(session, fixture.item(job, fixture.dueStarts()[0]))
+            .grant()
         _ = try await fixture.store.addManualStart(job.key, id: fixture.request(), author: "ann")
-        let manual = try await fixture.claim(session, fixture.item(job, fixture.due()[0])).grant()
+        let manual = try await fixture.claim(session, fixture.item(job, fixture.dueStarts()[0]))
+            .grant()
         let next = try await fixture.claim(session, fixture.item(job, from: 120, runs: [180]))
             .grant()
         let fences = both.map(\.fence) + [retry.fence, manual.fence, next.fence]
@@ -210,7 +213,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         #expect(try await fixture.other.cursors(of: [job.uid]) == [job.uid: StoreFixture.at(60)])
         #expect(try await fixture.other.run(grant.run)?.state == .open)
     }

@@ -4,6 +4,9 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct CommitQueueTests {
+    /// A row has the limit of commits in flight, the events, and the commits that are sent between
+    /// the ends.
+    ///
     /// A letter is a request for that key, X a large one, and a dot the end of the oldest commit.
     @Test(arguments: [
         (1, "abc..", "a . bc ."),

@@ -6,30 +6,32 @@ import Vocabulary
 @Suite struct `A job with a cooldown` {
     private static let spec: Value = ["schedule": "* * * * *", "cooldown": "100s"]
 
-    /// Its first run has ended at 70 s.
+    /// A job whose first run has ended at 70 s, so that its cooldown lasts until 170 s.
     private func fixture(
         _ backEnd: BackEnd,
         _ more: [String: Value] = [:],
         ending state: RunState = .succeeded
     ) async throws -> FlowFixture {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec.with(more)])
-        try await flow.tick("a")
-        let first = try await flow.take()
+        try await flow.claimScheduled("a")
+        let first = try await flow.claimDue()
         flow.fixture.advance(to: 70)
         try await flow.end(first, as: state)
         return flow
     }
 
-    /// A claim may only move a start or divide it, so there are two.
+    /// The runs that start at `seconds`.
+    ///
+    /// It claims twice, since the first claim may only postpone a start or divide it into shards.
     private func starts(at seconds: Int64, _ flow: FlowFixture) async throws -> [Grant] {
         flow.fixture.advance(to: seconds)
-        return try await flow.take() + flow.take()
+        return try await flow.claimDue() + flow.claimDue()
     }
 
     @Test(arguments: BackEnd.allCases, [1, 2])
     func `starts an instant when the cooldown ends`(_ backEnd: BackEnd, parts: Int) async throws {
         let flow = try await fixture(backEnd, parts == 1 ? [:] : ["shards": .of(parts)])
-        #expect(try await flow.tick("a", minute: 2) == [])
+        #expect(try await flow.claimScheduled("a", minute: 2) == [])
         #expect(try await starts(at: 169, flow) == [])
         let labels = try await starts(at: 170, flow).map(flow.label)
         #expect(labels == Array(repeating: "a 120", count: parts))
@@ -46,8 +48,8 @@ import Vocabulary
             ending: state
         )
         #expect(try await starts(at: 71, flow) == [])
-        #expect(try await flow.due() == [], "nodes would ask for it all the time")
-        try await flow.tick("a", minute: 2)
+        #expect(try await flow.dueJobs() == [], "nodes would ask for it all the time")
+        try await flow.claimScheduled("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
         let second = try await starts(at: 170, flow)
         #expect(second.map(\.key.attempt) == [2])
@@ -64,7 +66,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `allows a manual start, and counts from its end`(_ backEnd: BackEnd) async throws {
         let flow = try await fixture(backEnd)
-        try await flow.tick("a", minute: 2)
+        try await flow.claimScheduled("a", minute: 2)
         _ = try await flow.fixture.store.addManualStart(
             StoreFixture.key("a"),
             id: flow.fixture.request(),
@@ -91,7 +93,7 @@ import Vocabulary
     func `alternates a backfill with its schedule`(_ backEnd: BackEnd) async throws {
         let flow = try await fixture(backEnd)
         try await flow.backfill("a", [-120, -60])
-        try await flow.tick("a", minute: 2)
+        try await flow.claimScheduled("a", minute: 2)
         var labels: [String] = []
         for time in [Int64(170), 270, 370] {
             let grants = try await starts(at: time, flow)
@@ -107,17 +109,17 @@ import Vocabulary
             backEnd,
             ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
         )
-        flow.snapshot.lastDue[StoreFixture.at(120)] = [UID("uid-a"): StoreFixture.at(120)]
-        try await flow.tick("a")
-        let long = try await flow.take()
-        try await flow.tick("a", minute: 2)
+        flow.claimContext.lastDue[StoreFixture.at(120)] = [UID("uid-a"): StoreFixture.at(120)]
+        try await flow.claimScheduled("a")
+        let long = try await flow.claimDue()
+        try await flow.claimScheduled("a", minute: 2)
         _ = try await flow.claim([
             flow.fixture.item(#require(flow.jobs["pay"]), from: 0, runs: [120])
         ]
         )
-        #expect(try await flow.take() == [])
+        #expect(try await flow.claimDue() == [])
         try await flow.end(long)
-        #expect(try await flow.take().map(flow.label) == ["pay 120"])
+        #expect(try await flow.claimDue().map(flow.label) == ["pay 120"])
     }
 
     @Test(arguments: BackEnd.allCases, [spec, ["schedule": "* * * * *", "serial": true]])
@@ -128,7 +130,7 @@ import Vocabulary
         var flow = try await fixture(backEnd, ["cooldown": "30d", "retries": 1], ending: .failed)
         #expect(try await starts(at: 71, flow) == [])
         try await flow.put(["a": edited])
-        try await flow.tick("a", minute: 2)
+        try await flow.claimScheduled("a", minute: 2)
         #expect(try await starts(at: 170, flow).map(flow.label) == ["a 60"])
     }
 
@@ -136,9 +138,9 @@ import Vocabulary
     func `applies a shorter cooldown from its next scheduled time`(_ backEnd: BackEnd) async throws
     {
         var flow = try await fixture(backEnd, ["cooldown": "1d"])
-        try await flow.tick("a", minute: 2)
+        try await flow.claimScheduled("a", minute: 2)
         try await flow.put(["a": Self.spec])
-        try await flow.tick("a", minute: 3)
-        #expect(try await flow.take().map(flow.label) == ["a 120"])
+        try await flow.claimScheduled("a", minute: 3)
+        #expect(try await flow.claimDue().map(flow.label) == ["a 120"])
     }
 }

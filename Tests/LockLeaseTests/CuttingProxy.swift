@@ -67,10 +67,10 @@ final class CuttingProxy: Sendable {
     }
 
     var endpoint: String { "127.0.0.1:\(port)" }
-    /// How many responses have been dropped.
-    var done: Int { plan.withLock { $0.done } }
+    /// How many requests have met the current cut.
+    var cutCount: Int { plan.withLock { $0.done } }
 
-    /// Has the answers to the next `count` requests that hold `needle` be cut off.
+    /// Applies `cut` to the next `count` requests that contain `needle`.
     func cut(_ needle: String, times count: Int = 1, to cut: Cut = .answer) {
         plan.withLock { $0 = Plan(cut: cut, needle: Array(needle.utf8), left: count) }
     }
@@ -99,31 +99,32 @@ final class CuttingProxy: Sendable {
             close(client)
             return
         }
-        let swallowing = ResponseFilter()
+        let filter = ResponseFilter()
         Thread.detachNewThread {
             var request: [UInt8] = []
             Self.pump(from: client, to: server) { bytes in
-                request = swallowing.isNew ? bytes : request + bytes
-                guard let cut = self.match(request) else { return true }
+                let isNewRequest = filter.noteClientBytes()
+                request = isNewRequest ? bytes : request + bytes
+                guard let cut = self.match(request) else { return .forward }
                 request = []
                 switch cut {
-                case .answer, .silence, .noRoom: swallowing.start(cut)
+                case .answer, .silence, .noRoom: filter.start(cut)
                 case .hold: self.released.wait()
                 }
-                return true
+                return .forward
             }
         }
         Thread.detachNewThread {
             Self.pump(from: server, to: client) { _ in
-                switch swallowing.answer() {
-                case nil, .hold: return true
-                case .silence: return nil
-                case .answer: return false
+                switch filter.answer() {
+                case nil, .hold: return .forward
+                case .silence: return .drop
+                case .answer: return .disconnect
                 case .noRoom:
                     unsafe Self.noRoom.withUnsafeBytes { bytes in
                         _ = unsafe send(client, bytes.baseAddress, bytes.count, Int32(MSG_NOSIGNAL))
                     }
-                    return false
+                    return .disconnect
                 }
             }
             // The other thread ends with its sockets.
@@ -146,21 +147,22 @@ final class CuttingProxy: Sendable {
         }
     }
 
-    /// Copies until either side ends; `pass` answers whether to send on (`nil`: drop, `false`:
-    /// end).
+    private enum Treatment { case forward, drop, disconnect }
+
+    /// Copies until either side ends; `treatment` decides about the bytes of each read.
     private static func pump(
         from source: Int32,
         to target: Int32,
-        pass: ([UInt8]) -> Bool?
+        treatment: ([UInt8]) -> Treatment
     ) {
         var buffer = [UInt8](repeating: 0, count: 1 << 16)
         while true {
             let count = unsafe read(source, &buffer, buffer.count)
             guard count > 0 else { return }
-            switch pass(Array(buffer[..<count])) {
-            case false?: return
-            case nil: continue
-            case true?: break
+            switch treatment(Array(buffer[..<count])) {
+            case .disconnect: return
+            case .drop: continue
+            case .forward: break
             }
             var sent = 0
             while sent < count {
@@ -177,8 +179,8 @@ final class CuttingProxy: Sendable {
     private final class ResponseFilter: Sendable {
         private let state = Mutex<(cut: Cut?, isAnswered: Bool)>((nil, true))
 
-        /// Whether the next bytes of the client begin a request.
-        var isNew: Bool {
+        /// Whether the client's bytes begin a request, as the first ones after an answer do.
+        func noteClientBytes() -> Bool {
             state.withLock { state in
                 defer { state.isAnswered = false }
                 return state.isAnswered

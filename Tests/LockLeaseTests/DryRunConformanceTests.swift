@@ -57,17 +57,15 @@ import Vocabulary
             case .overlap: try await run(job)
             case .olderStartInPool: try await queue(other)
             case .deletedJobInPool, .rate, .runningQuota, .startsQuota: try await run(other)
+            // Here the waiting start is the retry of a failed run.
             case .pause, .backoff, .cooldown:
                 let delay: Duration = obstacle == .backoff ? .seconds(60) : .zero
                 try await fixture.finish(session, run(job), as: .failed, retryDelay: delay)
                 if obstacle == .pause {
                     job = try await put("job") { $0.pause = Pause(reason: "", since: .epoch) }
+                    return (job, .paused)
                 }
-                let refusal: ClaimRefusal =
-                    obstacle == .pause
-                    ? .paused
-                    : obstacle == .backoff ? .notDue : .cooldown(until: StoreFixture.at(90))
-                return (job, refusal)
+                return (job, obstacle == .backoff ? .notDue : .cooldown(until: StoreFixture.at(90)))
             }
             if obstacle == .deletedJobInPool { try await fixture.delete("other") }
             try await queue(job)
@@ -88,6 +86,7 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let blockedStart = BlockedStart(fixture: fixture, session: try await fixture.session())
+        // A long backlog of another job must not hide the start.
         let backlog = try await blockedStart.put("backlog") { $0.spec.overlap = .forbid }
         let times = (1...2 * ClaimQuery.startLimit).map { StoreFixture.at(Int64($0) - 1_000) }
         let order = BackfillOrder(job: backlog.key, scheduledTimes: times)

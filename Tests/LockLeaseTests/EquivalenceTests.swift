@@ -17,8 +17,8 @@ import Vocabulary
                     return
                 }
                 guard step % 10 == 9 else { continue }
-                let (told, said) = try await pair.events()
-                #expect(told == said, "seed \(seed), step \(step)")
+                let (modelEvents, realEvents) = try await pair.events()
+                #expect(modelEvents == realEvents, "seed \(seed), step \(step)")
             }
             let (model, real) = try await pair.everything()
             #expect(model == real, "seed \(seed)")
@@ -64,7 +64,7 @@ private struct Pair {
     }
 
     /// Makes one random call to both; answers what was called and what they said.
-    mutating func step() async throws -> (String, String, String) {
+    mutating func step() async throws -> (call: String, model: String, real: String) {
         real = Bool.random(using: &random) ? stores.store : stores.other
         clock.advance(by: .milliseconds(Int64.random(in: 0...20_000, using: &random)))
         if Int.random(in: 0..<15, using: &random) == 0, let (name, call) = lastCall {
@@ -80,10 +80,11 @@ private struct Pair {
     private mutating func make(
         _ call: Call,
         as name: String
-    ) async throws -> (String, String, String) {
+    ) async throws -> (call: String, model: String, real: String) {
         let expected = await answer(model, call)
         let found = await answer(real, call)
         let waiting = await model.pendingStarts(in: nil, limit: 1_000)
+        // The call has made new pending starts, whose ids in both stores must be paired.
         if waiting.contains(where: { startIDs[$0.id] == nil }) {
             // What one call makes has rising ids in both.
             let known = Set(startIDs.values)
@@ -98,6 +99,7 @@ private struct Pair {
         return (name, expected, inModelIDs(found))
     }
 
+    /// Replaces the back end's ids of pending starts in `text` by those of the model.
     private func inModelIDs(_ text: String) -> String {
         let models = Dictionary(uniqueKeysWithValues: startIDs.map { ($1.rawValue, $0.rawValue) })
         guard models.contains(where: { $0 != $1 }) else { return text }
@@ -112,7 +114,7 @@ private struct Pair {
     }
 
     /// The id by which a store knows the model's pending start `id`.
-    private func naming(_ id: PendingStartID) -> @Sendable (any LeaseStore) -> PendingStartID {
+    private func idInStore(of id: PendingStartID) -> @Sendable (any LeaseStore) -> PendingStartID {
         let theirs = startIDs[id] ?? id
         return { $0 is InMemoryLeaseStore ? id : theirs }
     }
@@ -125,7 +127,7 @@ private struct Pair {
         }
     }
 
-    /// Brings what the caller knows up to date with the model, a part of it now and then stale.
+    /// Updates what the caller knows from the model; one time in four a part is left stale.
     private mutating func learn() async throws {
         if Int.random(in: 0..<4, using: &random) > 0 {
             let records = await model.snapshot(after: nil, limit: 100).records
@@ -179,10 +181,10 @@ private struct Pair {
         let job = jobs.randomElement(using: &random)?.uid ?? UID("none")
         let waiting = await model.pendingStarts(of: job).randomElement(using: &random)
         let id = waiting?.id ?? PendingStartID(1)
-        let named = naming(id)
+        let startID = idInStore(of: id)
         return (
             "cancel \(id)",
-            { "\(try await $0.cancel(named($0), of: job, by: "ann").map { "\($0)" } ?? "none")" }
+            { "\(try await $0.cancel(startID($0), of: job, by: "ann").map { "\($0)" } ?? "none")" }
         )
     }
 
@@ -194,7 +196,7 @@ private struct Pair {
         return retention
     }
 
-    private mutating func anyGate() -> ClaimPolicy {
+    private mutating func anyPolicy() -> ClaimPolicy {
         let overlaps: [OverlapPolicy] = [
             .forbid, .queue, .replace, .allow(limit: 2), .allow(limit: nil),
         ]
@@ -220,7 +222,7 @@ private struct Pair {
                 key: StoreFixture.key(name),
                 expecting: expectations.randomElement(using: &random) ?? .any,
                 uid: UID(id("uid-")),
-                change: isDeleting ? .delete : .put(body: body, policy: anyGate())
+                change: isDeleting ? .delete : .put(body: body, policy: anyPolicy())
             )
         }
         if Int.random(in: 0..<4, using: &random) == 0 {
@@ -308,14 +310,14 @@ private struct Pair {
                 runs: runs,
                 skips: [skip]
             )
-            let isRuled = Int.random(in: 0..<3, using: &random) == 0
+            let namesCalendars = Int.random(in: 0..<3, using: &random) == 0
             let marks = calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
             items.append(
                 ClaimItem(
                     job: job.uid,
                     revision: job.revision,
                     subject: subject,
-                    calendars: isRuled ? marks : []
+                    calendars: namesCalendars ? marks : []
                 )
             )
         }
@@ -330,13 +332,13 @@ private struct Pair {
             return claim([])
         }
         let run = RunID(self.id("run-"))
-        let named = naming(chosen?.id ?? id)
+        let startID = idInStore(of: chosen?.id ?? id)
         return claim { store in
             [
                 ClaimItem(
                     job: job.uid,
                     revision: job.revision,
-                    subject: .pendingStart(named(store), run: run)
+                    subject: .pendingStart(startID(store), run: run)
                 )
             ]
         }
@@ -440,7 +442,9 @@ private struct Pair {
             parts.append("\(try await store.runs(filter))")
             parts.append("\(try await store.lastFailures(in: "default"))")
             var outlook = try await store.startOutlook(perJob: 1_000)
-            let counts = exchange(&outlook.waiting, with: [:]).sorted { $0.key < $1.key }
+            // A dictionary prints in no fixed order, so it is printed apart, sorted.
+            let counts = outlook.waiting.sorted { $0.key < $1.key }
+            outlook.waiting = [:]
             parts.append("\(outlook) \(counts)")
             parts.append("\(try await store.pulse())")
             let head = list.position.revision

@@ -8,7 +8,8 @@ import Vocabulary
 
 /// Users, passwords, certificates, and prefixes that another program or a later release wrote.
 @Suite(.tags(.integration), .serialized) struct `Access to etcd` {
-    private func use(_ settings: EtcdSettings) async -> String {
+    /// Opens, renews and closes a session; returns "used", or the text of the error.
+    private func outcomeOfSession(_ settings: EtcdSettings) async -> String {
         let store = EtcdLeaseStore(settings)
         do {
             let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
@@ -20,7 +21,7 @@ import Vocabulary
         }
     }
 
-    private func call(_ settings: EtcdSettings, _ path: String, _ body: String) async throws {
+    private func post(_ settings: EtcdSettings, _ path: String, _ body: String) async throws {
         try await EtcdGateway(settings, callTimeout: .seconds(5)).call(
             path,
             Array(body.utf8),
@@ -37,30 +38,31 @@ import Vocabulary
     @Test func `is by user and password, for the store's prefix alone`() async throws {
         let server = try await EtcdServer()
         var settings = server.settings()
+        // The range of all keys below the prefix: from "/" to the next character, "0".
         let key = Data(settings.prefix.utf8 + [0x2F]).base64EncodedString()
         let end = Data(settings.prefix.utf8 + [0x30]).base64EncodedString()
-        try await call(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
-        try await call(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
-        try await call(settings, "/v3/auth/role/add", #"{"name":"rota"}"#)
-        try await call(
+        try await post(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
+        try await post(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
+        try await post(settings, "/v3/auth/role/add", #"{"name":"rota"}"#)
+        try await post(
             settings,
             "/v3/auth/role/grant",
             #"{"name":"rota","perm":{"permType":"READWRITE","key":"\#(key)","#
                 + #""range_end":"\#(end)"}}"#
         )
-        try await call(settings, "/v3/auth/user/add", #"{"name":"ann","password":"p\"w"}"#)
-        try await call(settings, "/v3/auth/user/grant", #"{"user":"ann","role":"rota"}"#)
-        try await call(settings, "/v3/auth/enable", "{}")
+        try await post(settings, "/v3/auth/user/add", #"{"name":"ann","password":"p\"w"}"#)
+        try await post(settings, "/v3/auth/user/grant", #"{"user":"ann","role":"rota"}"#)
+        try await post(settings, "/v3/auth/enable", "{}")
 
-        #expect(await use(settings).contains("Check user and password"))
+        #expect(await outcomeOfSession(settings).contains("Check user and password"))
         (settings.user, settings.password) = ("ann", "wrong-secret")
-        let wrong = await use(settings)
+        let wrong = await outcomeOfSession(settings)
         #expect(wrong.contains("authentication failed") && !wrong.contains("wrong-secret"))
         settings.password = "p\"w"
-        #expect(await use(settings) == "used")
+        #expect(await outcomeOfSession(settings) == "used")
         var foreign = settings
         foreign.prefix = "elsewhere"
-        #expect(await use(foreign).contains("Grant the user readwrite"))
+        #expect(await outcomeOfSession(foreign).contains("Grant the user readwrite"))
 
         // etcd forgets its tokens when it is restarted; a new one is asked for.
         // It signs in with what the setting says now, and not with what it said at the start.
@@ -85,24 +87,26 @@ import Vocabulary
         let files = "ca=\(authority.file("ca.pem"))&cert=\(authority.file("client.pem"))"
         let key = "&key=\(authority.file("client.key"))"
         let url = "etcds://\(server.endpoint)/rota?\(files)"
-        #expect(await use(try EtcdSettings(url: url + key)) == "used")
+        #expect(await outcomeOfSession(try EtcdSettings(url: url + key)) == "used")
         #expect(
-            await use(try EtcdSettings(url: url)).contains("the client certificate cannot be used")
+            await outcomeOfSession(try EtcdSettings(url: url)).contains(
+                "the client certificate cannot be used"
+            )
         )
         let stranger = try EtcdSettings(url: "etcds://\(server.endpoint)/rota")
-        #expect(await use(stranger).contains("the certificate is not trusted"))
+        #expect(await outcomeOfSession(stranger).contains("the certificate is not trusted"))
         let plain = try EtcdSettings(url: "etcd://\(server.endpoint)/rota")
-        #expect(await use(plain) != "used")
+        #expect(await outcomeOfSession(plain) != "used")
         var settings = try EtcdSettings(url: url + key)
         var anonymous = settings
         (anonymous.certificateFile, anonymous.keyFile) = (nil, nil)
-        #expect(await use(anonymous).contains("certificate"))
+        #expect(await outcomeOfSession(anonymous).contains("certificate"))
 
-        try await call(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
-        try await call(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
-        try await call(settings, "/v3/auth/enable", "{}")
+        try await post(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
+        try await post(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
+        try await post(settings, "/v3/auth/enable", "{}")
         (settings.user, settings.password) = ("root", "r")
-        let named = await use(settings)
+        let named = await outcomeOfSession(settings)
         #expect(named.contains("CommonName of client") && named.contains("without a common name"))
     }
 
@@ -114,11 +118,11 @@ import Vocabulary
             _ = try await gateway.transact(EtcdTransaction(success: [.put(key, value)]))
         }
         try await write(IdentityValue(id: "x", schema: 2).bytes + [1, 2, 3])
-        #expect(await use(settings).contains("written by a newer release (schema 2"))
+        #expect(await outcomeOfSession(settings).contains("written by a newer release (schema 2"))
         try await write(Array("something".utf8))
-        #expect(await use(settings).contains("contains keys that are not Rota's"))
+        #expect(await outcomeOfSession(settings).contains("contains keys that are not Rota's"))
         try await write(IdentityValue(id: "x").bytes)
-        #expect(await use(settings) == "used")
+        #expect(await outcomeOfSession(settings) == "used")
     }
 
     @Test func `detects corruption and reports where`() async throws {

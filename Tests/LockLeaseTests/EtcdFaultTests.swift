@@ -62,16 +62,18 @@ import Vocabulary
         )
     }
 
-    /// Two in a row: curl sends once more by itself when a kept connection breaks.
-    private func unknown(_ call: () async throws -> some Sendable) async throws {
-        // Or the answer that is lost would be the one that gives out ids.
+    /// Makes `call` with its answer lost, and verifies the store again.
+    ///
+    /// Two answers are dropped, since curl sends a request once more when a kept connection breaks.
+    private func loseAnswer(_ call: () async throws -> some Sendable) async throws {
+        // Without ids in reserve, the lost answer would be that of the request for ids.
         try await store.reserveStartIDs(for: 1)
         proxy.cut("request_put", times: 2)
         do {
             _ = try await call()
             Issue.record("the answer was not lost")
         } catch StoreError.unknown {
-            #expect(proxy.done == 2)
+            #expect(proxy.cutCount == 2)
         }
         // Nothing is sent until the store has been verified.
         await #expect(throws: StoreError.self) { try await store.pulse() }
@@ -91,7 +93,7 @@ import Vocabulary
             _ = try await store.claim(session, id: id, items: items)
             Issue.record("the claim was told as made")
         } catch StoreError.unknown {
-            #expect(proxy.done == 1)
+            #expect(proxy.cutCount == 1)
         }
         _ = try await store.identify()
         let outcomes = try await store.claim(session, id: id, items: items)
@@ -115,7 +117,7 @@ import Vocabulary
         _ = try await store.identify()
         proxy.cut("request_txn", to: .hold)
         let call = Task { try await store.timers(order, posting: []) }
-        try await requireEventually { proxy.done == 1 }
+        try await requireEventually { proxy.cutCount == 1 }
         // Only reads fail from here on, which alone would change nothing.
         proxy.cut("request_range", times: .max)
         proxy.release()
@@ -123,6 +125,7 @@ import Vocabulary
             _ = try await call.value
             Issue.record("no answer was lost")
         } catch StoreError.unknown {
+            // The 90 timers take two writes, of which only the first was made.
             #expect(try await direct.timerSummary().jobs[job.uid]?.total == 45)
         }
         let again = try await direct.timers(order, posting: [])
@@ -137,7 +140,7 @@ import Vocabulary
         clock.advance(by: .seconds(60))
         let items = jobs.map { item($0, at: 60) }
         let id = RequestID("claim")
-        try await unknown { try await store.claim(session, id: id, items: items) }
+        try await loseAnswer { try await store.claim(session, id: id, items: items) }
         let first = try await store.claim(session, id: id, items: items)
         #expect(first.map(\.grants.count) == [1, 1])
         #expect(first.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(1)])
@@ -170,7 +173,7 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
-        try await unknown { try await store.finish(session, completions: [completion]) }
+        try await loseAnswer { try await store.finish(session, completions: [completion]) }
         let finished = try await store.finish(session, completions: [completion])
         let waiting = try await direct.pendingStarts(of: job.uid)
         #expect(waiting.count == 1)
@@ -183,13 +186,13 @@ import Vocabulary
             change: .put(body: [1], policy: StoreFixture.policy())
         )
         let id = RequestID("edit")
-        try await unknown { try await store.commit([edit], id: id, author: "ann") }
+        try await loseAnswer { try await store.commit([edit], id: id, author: "ann") }
         let batch = try await store.commit([edit], id: id, author: "ann")
         #expect(batch.records[0].version == Version(2))
         #expect(try await direct.pulse().head == batch.position)
 
         let asked = RequestID("trigger")
-        try await unknown { try await store.addManualStart(job.key, id: asked, author: "ann") }
+        try await loseAnswer { try await store.addManualStart(job.key, id: asked, author: "ann") }
         let start = try await store.addManualStart(job.key, id: asked, author: "ann")
         #expect(try await direct.pendingStarts(of: job.uid).map(\.id).contains(start.id))
         #expect(try await direct.pendingStarts(of: job.uid).count == 2)
@@ -201,11 +204,11 @@ import Vocabulary
         // Each is done the first time and found done the second time.
         proxy.cut("request_put")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
-        #expect(proxy.done == 1)
+        #expect(proxy.cutCount == 1)
         #expect(try await direct.sessions().map(\.id) == [dead, session])
         proxy.cut("request_put")
         #expect(try await store.expire(dead, observed: Beat(0)) == true)
-        #expect(proxy.done == 1)
+        #expect(proxy.cutCount == 1)
         let job = try await job()
         clock.advance(by: .seconds(60))
         proxy.cut("request_put")
@@ -215,7 +218,7 @@ import Vocabulary
             items: [item(job, at: 60)]
         )
         #expect(try claimed[0].grant().fence == FencingToken(1))
-        #expect(proxy.done == 1)
+        #expect(proxy.cutCount == 1)
     }
 
     @Test func `that never arrives blocks no renewal`() async throws {
@@ -226,7 +229,7 @@ import Vocabulary
         proxy.cut("mod_revision", to: .silence)
         let claim = Task { try await store.claim(session, id: RequestID("claim"), items: items) }
         defer { claim.cancel() }
-        try await requireEventually { proxy.done == 1 }
+        try await requireEventually { proxy.cutCount == 1 }
         // A renewal that had to wait for the claim would hang.
         var beats: Set<Beat> = []
         for _ in 0..<20 { beats.insert(try await store.renew(session).beat) }
@@ -247,7 +250,7 @@ import Vocabulary
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: id, items: items)
             }
-            guard proxy.done == 1 else { return nil }
+            guard proxy.cutCount == 1 else { return nil }
             #expect(error?.isUnknown == true)
             return impatient
         }

@@ -8,10 +8,11 @@ import Vocabulary
 @testable import LockLease
 
 @Suite(.tags(.integration)) struct EtcdFlowRaceTests {
-    private static let first: Value = ["schedule": "* * * * *", "overlap": "allow"]
+    private static let minutely: Value = ["schedule": "* * * * *", "overlap": "allow"]
+    /// Two independent chains: `b` follows `a`, and `y` follows `x`.
     private static let pairs: [String: Value] = [
-        "a": first, "b": ["after": "a", "overlap": "allow"],
-        "x": first, "y": ["after": "x", "overlap": "allow"],
+        "a": minutely, "b": ["after": "a", "overlap": "allow"],
+        "x": minutely, "y": ["after": "x", "overlap": "allow"],
     ]
 
     private let server: EtcdServer
@@ -26,7 +27,9 @@ import Vocabulary
         self.settings = settings
     }
 
-    /// A fixture, and a process behind the proxy that decides at most `rounds` times.
+    /// A fixture, and a second process, `slow`, behind the proxy.
+    ///
+    /// After a conflict `slow` decides anew, up to `rounds` times in all.
     private func open(
         _ specs: [String: Value],
         rounds: Int = 40
@@ -54,7 +57,7 @@ import Vocabulary
     ) async throws -> Answer {
         holdNextCommit()
         async let answer = call()
-        try await requireEventually { proxy.done == 1 }
+        try await requireEventually { proxy.cutCount == 1 }
         try await others()
         proxy.release()
         return try await answer
@@ -68,28 +71,28 @@ import Vocabulary
     {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         let plain = try await flows.fixture.put("plain", policy: StoreFixture.policy(retries: 1))
-        let ours = try await flows.tick("a")
+        let ours = try await flows.claimScheduled("a")
         try await race({ try await flows.end(ours, by: slow) }) {
-            try await flows.end(flows.tick("x"))
-            let run = try await flows.fixture.run(flows.session, plain)
+            try await flows.end(flows.claimScheduled("x"))
+            let run = try await flows.fixture.claimRun(flows.session, plain)
             try await flows.fixture.finish(flows.session, run, as: .failed)
             _ = try await flows.fixture.put("another")
         }
-        #expect(try await flows.due() == ["b", "plain", "y"])
-        #expect(Set(try await flows.fixture.due().map(\.id)).count == 3)
+        #expect(try await flows.dueJobs() == ["b", "plain", "y"])
+        #expect(Set(try await flows.fixture.dueStarts().map(\.id)).count == 3)
     }
 
     @Test func `a batch omits only the chain that another process has changed`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
-        let ours = try await flows.tick("a") + flows.tick("x")
+        let ours = try await flows.claimScheduled("a") + flows.claimScheduled("x")
         await expectFailure(\.isUnavailable) {
             try await race({ try await flows.end(ours, by: slow) }) {
-                try await flows.tick("x", minute: 2)
+                try await flows.claimScheduled("x", minute: 2)
             }
         }
-        #expect(try await flows.due() == ["b"])
+        #expect(try await flows.dueJobs() == ["b"])
         try await flows.end(ours, by: slow)
-        #expect(try await flows.due() == ["b", "y"])
+        #expect(try await flows.dueJobs() == ["b", "y"])
     }
 
     @Test func `a partly written claim returns the same response from then on`() async throws {
@@ -107,7 +110,7 @@ import Vocabulary
                     id: flows.fixture.request(),
                     author: "ann"
                 )
-                try await flows.take("x")
+                try await flows.claimDue("x")
             }
         }
         let second = try await flows.fixture.other.claim(flows.session, id: id, items: items)
@@ -118,9 +121,9 @@ import Vocabulary
     @Test func `a deletion of many jobs does not undo a concurrent end`() async throws {
         let names = (0..<100).map { "j\($0)" }
         let (flows, slow) = try await open(
-            Dictionary(uniqueKeysWithValues: names.map { ($0, Self.first) })
+            Dictionary(uniqueKeysWithValues: names.map { ($0, Self.minutely) })
         )
-        let running = try await flows.tick("j0")
+        let running = try await flows.claimScheduled("j0")
         _ = try await flows.fixture.store.addManualStart(
             StoreFixture.key("j0"),
             id: flows.fixture.request(),
@@ -143,13 +146,14 @@ import Vocabulary
 
     @Test func `two parents that end at once start their follower once`() async throws {
         let (flows, slow) = try await open([
-            "a": Self.first, "b": ["after": "a"], "c": ["after": "a"], "d": ["after": ["b", "c"]],
+            "a": Self.minutely, "b": ["after": "a"], "c": ["after": "a"],
+            "d": ["after": ["b", "c"]],
         ])
-        try await flows.end(flows.tick("a"))
-        let ours = try await flows.take("b")
-        let theirs = try await flows.take("c")
+        try await flows.end(flows.claimScheduled("a"))
+        let ours = try await flows.claimDue("b")
+        let theirs = try await flows.claimDue("c")
         try await race({ try await flows.end(ours, by: slow) }) { try await flows.end(theirs) }
-        #expect(try await flows.due() == ["d"])
+        #expect(try await flows.dueJobs() == ["d"])
     }
 
     @Test(arguments: [1, 150])
@@ -159,7 +163,7 @@ import Vocabulary
         var specs = Self.pairs
         for number in 0..<count { specs["f\(number)"] = ["after": "a"] }
         let (flows, slow) = try await open(specs)
-        let ours = try await flows.tick("a") + flows.tick("x")
+        let ours = try await flows.claimScheduled("a") + flows.claimScheduled("x")
         let last = try #require(flows.jobs["f\(count - 1)"])
         try await race({ try await flows.end(ours, by: slow) }) {
             // Its policy alone, so that no other key that the end has read is written.
@@ -177,6 +181,7 @@ import Vocabulary
             _ = try await fast.commit([edit], id: flows.fixture.request(), author: "ann")
         }
         let due = try await flows.fixture.store.dueStarts(perJob: 1_000).map(\.name.name)
+        // All but one of the `count` followers are due, and so are `b` and `y`.
         #expect(due.count == count + 1 && !due.contains(last.key.name))
         #expect(try await flows.skips(last.key.name) == [.paused])
     }
@@ -186,16 +191,16 @@ import Vocabulary
         let (flows, slow) = try await open(["a": member, "b": member])
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
         try await flows.fixture.store.post([PoolLimit.write(1, for: pool)])
-        try await flows.tick("a")
-        try await flows.tick("b")
+        try await flows.claimScheduled("a")
+        try await flows.claimScheduled("b")
         // Beyond the time for which a place is kept for the older start.
         flows.fixture.clock.advance(by: .seconds(10))
-        let start = try #require(try await flows.fixture.due().first { $0.name.name == "a" })
+        let start = try #require(try await flows.fixture.dueStarts().first { $0.name.name == "a" })
         let item = flows.fixture.item(try #require(flows.jobs["a"]), start)
         let outcomes = try await race({
             try await slow.claim(flows.session, id: RequestID("slow"), items: [item])
         }) {
-            let theirs = try await flows.take("b")
+            let theirs = try await flows.claimDue("b")
             #expect(theirs.count == 1)
         }
         #expect(outcomes.flatMap(\.grants).isEmpty)
@@ -204,31 +209,31 @@ import Vocabulary
     @Test func `an end that has conflicted twice goes before all later writes`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 3)
         let fast = try #require(flows.fixture.store as? EtcdLeaseStore)
-        let ours = try await flows.tick("a")
+        let ours = try await flows.claimScheduled("a")
         holdNextCommit()
         async let ended: Void = flows.end(ours, by: slow)
         for minute: Int64 in 2...3 {
-            try await requireEventually { proxy.done == 1 }
-            try await flows.tick("a", minute: minute)
+            try await requireEventually { proxy.cutCount == 1 }
+            try await flows.claimScheduled("a", minute: minute)
             holdNextCommit()
             proxy.release()
         }
-        try await requireEventually { proxy.done == 1 }
-        async let later = flows.tick("a", minute: 4)
+        try await requireEventually { proxy.cutCount == 1 }
+        async let later = flows.claimScheduled("a", minute: 4)
         try await requireEventually { try await reservations(in: fast) == 2 }
         // Another chain is not held up by the queue.
-        #expect(try await flows.tick("x").count == 1)
+        #expect(try await flows.claimScheduled("x").count == 1)
         flows.fixture.advance(to: 240)
         proxy.release()
         try await ended
         #expect(try await later.count == 1)
-        #expect(try await flows.due() == ["b"])
+        #expect(try await flows.dueJobs() == ["b"])
         #expect(try await reservations(in: fast) == 0)
     }
 
     @Test func `the reservation of a dead process is removed`() async throws {
         let (flows, _) = try await open(Self.pairs)
-        let ours = try await flows.tick("a")
+        let ours = try await flows.claimScheduled("a")
         var impatient = settings
         impatient.reservationTimeout = .milliseconds(20)
         let store = EtcdLeaseStore(impatient)
@@ -247,19 +252,22 @@ import Vocabulary
         func counters() async throws -> KeyEntry {
             try #require(try await fast.read([.one(fast.keys.counters)]).responses[0].entries.first)
         }
-        let ours = try await flows.tick("a")
+        let ours = try await flows.claimScheduled("a")
         var before = KeyEntry()
         try await race({ try await flows.end(ours, by: slow) }) {
-            try await flows.end(flows.tick("x"))
+            try await flows.end(flows.claimScheduled("x"))
             before = try await counters()
         }
         let after = try await counters()
-        // Once within the commit, which fails theirs that are under way, and once for the number.
+        // The key is written twice: in the commit, which makes the old members' commits in flight
+        // fail, and then to raise the pulse.
         #expect(after.version == before.version + 2)
         let number = try CounterValue(before.value).startPulse
         #expect(try CounterValue(after.value).startPulse == number + 1)
-        // They number their pending starts from here.
+        // Old members number their pending starts from this counter, far below the new ids.
         #expect(try CounterValue(after.value).pendingStarts == 0)
-        #expect(try await flows.fixture.due().allSatisfy { $0.id.rawValue > 1_500_000_000_000 })
+        #expect(
+            try await flows.fixture.dueStarts().allSatisfy { $0.id.rawValue > 1_500_000_000_000 }
+        )
     }
 }

@@ -11,44 +11,45 @@ import Vocabulary
     }
 
     @Test func `stays with the one that responds`() {
-        var choice = EndpointSelector(["a", "b", "c"], first: 1)
-        for _ in 0..<3 { #expect(choice.next(at: at(0)).name == "b") }
-        #expect(choice.next(at: at(0)).isKnown == false)
-        _ = choice.recordSuccess("b", cluster: 7)
-        #expect(choice.next(at: at(0)) == ("b", true))
+        var selector = EndpointSelector(["a", "b", "c"], first: 1)
+        for _ in 0..<3 { #expect(selector.next(at: at(0)).name == "b") }
+        #expect(selector.next(at: at(0)).isKnown == false)
+        _ = selector.recordSuccess("b", cluster: 7)
+        #expect(selector.next(at: at(0)) == ("b", true))
     }
 
     @Test func `fails over, and retries the failed one only after a back-off`() {
-        var choice = EndpointSelector(["a", "b"], first: 0)
-        _ = choice.recordSuccess("a", cluster: 7)
-        choice.recordFailure("a", at: at(0), jitter: 1)
-        #expect(choice.next(at: at(0)).name == "b")
-        choice.recordFailure("b", at: at(0), jitter: 0.5)
-        // All rest: the one that is done first.
-        #expect(choice.next(at: at(0)).name == "b")
-        #expect(choice.next(at: at(1)) == ("b", false))
+        var selector = EndpointSelector(["a", "b"], first: 0)
+        _ = selector.recordSuccess("a", cluster: 7)
+        selector.recordFailure("a", at: at(0), jitter: 1)
+        #expect(selector.next(at: at(0)).name == "b")
+        selector.recordFailure("b", at: at(0), jitter: 0.5)
+        // While all are backing off, it takes the one whose back-off ends first.
+        #expect(selector.next(at: at(0)).name == "b")
+        #expect(selector.next(at: at(1)) == ("b", false))
     }
 
     @Test func `backs off longer with each consecutive failure, up to a limit`() {
-        var choice = EndpointSelector(["a", "b"], first: 0)
-        for _ in 0..<30 { choice.recordFailure("a", at: at(100), jitter: 1) }
-        choice.recordFailure("b", at: at(100), jitter: 1)
-        #expect(choice.next(at: at(101)).name == "b")
-        choice.recordFailure("b", at: at(101), jitter: 1)
-        #expect(choice.next(at: at(101)).name == "b")
-        choice.recordFailure("b", at: at(104), jitter: 1)
-        choice.recordFailure("b", at: at(104), jitter: 1)
-        choice.recordFailure("b", at: at(104.9), jitter: 1)
-        #expect(choice.next(at: at(105.1)).name == "a")
+        var selector = EndpointSelector(["a", "b"], first: 0)
+        // The back-off doubles from 50 ms up to 5 s, so `a` rests until 105 s.
+        for _ in 0..<30 { selector.recordFailure("a", at: at(100), jitter: 1) }
+        selector.recordFailure("b", at: at(100), jitter: 1)
+        #expect(selector.next(at: at(101)).name == "b")
+        selector.recordFailure("b", at: at(101), jitter: 1)
+        #expect(selector.next(at: at(101)).name == "b")
+        selector.recordFailure("b", at: at(104), jitter: 1)
+        selector.recordFailure("b", at: at(104), jitter: 1)
+        selector.recordFailure("b", at: at(104.9), jitter: 1)
+        #expect(selector.next(at: at(105.1)).name == "a")
     }
 
     @Test func `rejects a response from another cluster`() {
-        var choice = EndpointSelector(["a", "b"], first: 0)
+        var selector = EndpointSelector(["a", "b"], first: 0)
         let answers = [
-            choice.recordSuccess("a", cluster: 7), choice.recordSuccess("b", cluster: 8),
+            selector.recordSuccess("a", cluster: 7), selector.recordSuccess("b", cluster: 8),
         ]
         #expect(answers == [true, false])
-        #expect(choice.cluster == 7)
+        #expect(selector.cluster == 7)
     }
 }
 
@@ -57,24 +58,26 @@ import Vocabulary
     let sent = MonotonicInstant(sinceBoot: .seconds(50))
 
     @Test func `accepts a clock that is behind or barely ahead`() {
-        var witness = ServerClockBound()
+        var bound = ServerClockBound()
         #expect(
-            witness.bounded(date.advanced(by: .seconds(99)), at: sent)
+            bound.bounded(date.advanced(by: .seconds(99)), at: sent)
                 == date.advanced(by: .seconds(99))
         )
-        witness.record(date, ofRequestSentAt: sent)
+        bound.record(date, ofRequestSentAt: sent)
         for ahead in [-3_600_000, 0, 999, 1_000] {
             let wall = date.advanced(by: .milliseconds(ahead))
-            #expect(witness.bounded(wall, at: sent) == wall)
+            #expect(bound.bounded(wall, at: sent) == wall)
         }
     }
 
     @Test func `caps a clock that is further ahead than the response allows`() {
-        var witness = ServerClockBound()
-        witness.record(date, ofRequestSentAt: sent)
+        var bound = ServerClockBound()
+        bound.record(date, ofRequestSentAt: sent)
         let later = sent.advanced(by: .seconds(10))
         let wall = date.advanced(by: .seconds(86_400))
-        #expect(witness.bounded(wall, at: later) == date.advanced(by: .seconds(11)))
+        // The date names a whole second, so the clock was at most 1 s later; 10 s have passed
+        // since.
+        #expect(bound.bounded(wall, at: later) == date.advanced(by: .seconds(11)))
     }
 
     @Test func `reads dates as HTTP writes them, and nothing else`() {
@@ -181,6 +184,7 @@ import Vocabulary
         var writer = ByteWriter()
         let numbers: [Int64] = [0, 1, -1, 63, -64, 64, 300, .max, .min]
         for number in numbers { writer.put(number) }
+        // Zigzag encoding: 0, 1, -1, 63 and -64 take one byte each.
         #expect(writer.bytes.prefix(5) == [0, 2, 1, 126, 127])
         var reader = ByteReader(writer.bytes)
         let read = try numbers.map { _ in try reader.number() }
@@ -250,6 +254,7 @@ import Vocabulary
                 )
             )
         }
+        // A batch has at most 100 jobs and 700 runs, and the jobs are spread evenly.
         #expect(ClaimBatches([]).ranges == [0..<0])
         #expect(
             ClaimBatches((0..<250).map { item($0, runs: 1) }).ranges == [

@@ -76,7 +76,7 @@ import Vocabulary
         _ = try await slow.identify()
         proxy.cut("request_put", to: .hold)
         async let answer = call(slow)
-        try await requireEventually { proxy.done == 1 }
+        try await requireEventually { proxy.cutCount == 1 }
         try await others()
         proxy.release()
         return try await answer

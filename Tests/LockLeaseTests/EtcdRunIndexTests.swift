@@ -24,7 +24,12 @@ import Vocabulary
         minute: Int64,
         as state: RunState
     ) async throws -> RunID {
-        let grant = try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+        let grant = try await fixture.claimRun(
+            session,
+            job,
+            from: minute * 60 - 60,
+            at: minute * 60
+        )
         try await fixture.finish(session, grant, as: state)
         return grant.run
     }
@@ -44,7 +49,7 @@ import Vocabulary
         for minute: Int64 in 1...2 {
             _ = try await run(busy, first, minute: minute, as: .succeeded)
         }
-        let late = try await fixture.run(first, busy, from: 120, at: 180)
+        let late = try await fixture.claimRun(first, busy, from: 120, at: 180)
         #expect(try await ids { $0.states = [.failed] } == [failed])
         try await store.updateRunIndex()
 
@@ -72,7 +77,7 @@ import Vocabulary
         var runs = try await fixture.restoreRuns(of: job)
         // With its small pages, `store` would need several updates.
         try await #require(fixture.store as? EtcdLeaseStore).updateRunIndex()
-        // The index does not know yet that one run has been replaced by another.
+        // One run in the middle is replaced by another, which the index does not know yet.
         var newer = runs[149]
         newer.id = RunID(RunID.first(at: StoreFixture.at(3_999)))
         try await store.restore(past: [.ended(newer)])
@@ -95,6 +100,7 @@ import Vocabulary
             try await store.updateRunIndex()
             return try await store.read([.all(under: keys.runIndex, .countOnly)]).responses[0].count
         }
+        // This one run has six keys in the index.
         #expect(try await countAfterUpdate() == 6)
         var removed = [keys.run(id), keys.closed(id, of: job.uid)]
         if isRebuilt { removed.append(keys.runIndexState) }

@@ -22,7 +22,8 @@ import Vocabulary
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
 
-    private func refusal(_ call: () async throws -> some Sendable) async -> String {
+    /// The text of the error that `call` throws, or of its answer.
+    private func outcomeText(_ call: () async throws -> some Sendable) async -> String {
         do {
             return "answered \(try await call())"
         } catch {
@@ -33,7 +34,7 @@ import Vocabulary
     // MARK: Deaths
 
     /// Claims one instant after the other, however often etcd dies; answers what was acknowledged.
-    private func race(
+    private func claimEachSecond(
         _ store: EtcdLeaseStore,
         as name: String,
         _ job: ObjectRecord,
@@ -41,7 +42,7 @@ import Vocabulary
     ) async throws -> [Grant] {
         var grants: [Grant] = []
         var session: SessionID?
-        var pending: (RequestID, ClaimItem)?
+        var unansweredClaim: (RequestID, ClaimItem)?
         var number = 0
         while !Task.isCancelled {
             do throws(StoreError) {
@@ -55,7 +56,7 @@ import Vocabulary
                     )
                 }
                 session = mine
-                if pending == nil {
+                if unansweredClaim == nil {
                     let from = try await store.cursors(of: [job.uid])[job.uid] ?? .epoch
                     guard from < job.createdAt.advanced(by: .seconds(count)) else { return grants }
                     number += 1
@@ -67,15 +68,17 @@ import Vocabulary
                         revision: job.revision,
                         subject: .scheduledTimes(from: from, to: next, runs: [plan], skips: [])
                     )
-                    pending = (RequestID("\(name)-\(number)"), item)
+                    unansweredClaim = (RequestID("\(name)-\(number)"), item)
                 }
-                guard let (id, item) = pending else { continue }
+                guard let (id, item) = unansweredClaim else { continue }
                 grants += try await store.claim(mine, id: id, items: [item]).flatMap(\.grants)
-                pending = nil
+                unansweredClaim = nil
             } catch {
+                // An unanswered claim is sent again as it is. A session that could not be opened is
+                // tried under a new name, since the old one may be taken now.
                 switch error {
                 case .unknown: break
-                case .unavailable where pending != nil: break
+                case .unavailable where unansweredClaim != nil: break
                 case .unavailable, .nodeNameInUse: number += 1
                 default: throw error
                 }
@@ -97,7 +100,9 @@ import Vocabulary
         let count = 300
         let grants = try await withThrowingTaskGroup(of: [Grant].self) { group in
             for (index, store) in stores.enumerated() {
-                group.addTask { try await race(store, as: "n\(index)", job, count: count) }
+                group.addTask {
+                    try await claimEachSecond(store, as: "n\(index)", job, count: count)
+                }
             }
             for progress: Int64 in [60, 150, 240] {
                 let goal = job.createdAt.advanced(by: .seconds(progress))
@@ -124,12 +129,12 @@ import Vocabulary
         let store = EtcdLeaseStore(server.settings())
         let job = try await put(store)
         try await server.stop()
-        let away = await refusal { try await store.object(job.key) }
+        let away = await outcomeText { try await store.object(job.key) }
         #expect(away.contains("the store is unavailable (nothing was changed)"))
         #expect(away.contains("cannot connect"))
         try await server.start()
         #expect(
-            await refusal { try await store.object(job.key) }.contains(
+            await outcomeText { try await store.object(job.key) }.contains(
                 "has not been verified again"
             )
         )
@@ -146,7 +151,7 @@ import Vocabulary
         let (data, kept) = (server.folder + "/data", server.folder + "/kept")
         try FileManager.default.copyItem(atPath: data, toPath: kept)
         try await server.start()
-        _ = await refusal { try await witnessed.identify() }
+        _ = await outcomeText { try await witnessed.identify() }
         let job = try await put(witnessed, id: "2", body: [1])
         try await server.kill()
         try FileManager.default.removeItem(atPath: data)
@@ -154,7 +159,7 @@ import Vocabulary
         try await server.start()
         // The connection broke with the old server, and the first read finds an older history.
         try await requireEventually {
-            await refusal { try await put(witnessed, id: "3") }.contains("until you accept")
+            await outcomeText { try await put(witnessed, id: "3") }.contains("until you accept")
         }
         #expect(try await store.object(job.key)?.version == Version(1))
         _ = try await witnessed.acceptHistory()
@@ -221,14 +226,14 @@ import Vocabulary
         // What only reads still works, and a full store has not been away.
         #expect(try await store.snapshot(after: nil, limit: 1).records.count == 1)
         await #expect(throws: StoreError.self) { try await store.renew(session) }
-        #expect(await refusal { try await store.renew(session) }.contains("full"))
+        #expect(await outcomeText { try await store.renew(session) }.contains("full"))
     }
 
     @Test func `refuses a commit above its request limit, and accepts later ones`()
         async throws
     {
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
-        let error = await refusal {
+        let error = await outcomeText {
             try await put(store, "large", body: [UInt8](repeating: 7, count: 3 << 20))
         }
         #expect(error.contains("the request is too large for the store (nothing was changed)"))
@@ -281,7 +286,7 @@ import Vocabulary
         try await one.stop()
         try await requireEventually {
             _ = try? await store.identify()
-            let error = await refusal { try await store.identify() }
+            let error = await outcomeText { try await store.identify() }
             return error.contains("belongs to the etcd cluster") && error.contains(two.endpoint)
         }
     }
@@ -296,12 +301,12 @@ import Vocabulary
         var other = settings
         other.prefix = inner
         _ = try await put(EtcdLeaseStore(other))
-        let error = await refusal { try await put(EtcdLeaseStore(settings)) }
+        let error = await outcomeText { try await put(EtcdLeaseStore(settings)) }
         #expect(error.contains("contains keys that are not Rota's, such as \(inner)/"))
         #expect(error.contains("Use another prefix"))
         settings.endpoints = ["127.0.0.1:1"]
         #expect(
-            await refusal { try await put(EtcdLeaseStore(settings)) }.contains(
+            await outcomeText { try await put(EtcdLeaseStore(settings)) }.contains(
                 "store is unavailable"
             )
         )

@@ -14,13 +14,14 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(retries: 1))
         let start = try await fixture.store.eventHead()
         #expect(try await fixture.store.events(after: start, limit: 10) == [])
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         let open = try #require(try await fixture.store.run(grant.run))
         try await fixture.finish(session, grant, as: .failed)
         let failed = try #require(try await fixture.store.run(grant.run))
-        let retry = try await fixture.claim(session, fixture.item(job, fixture.due()[0])).grant()
+        let retry = try await fixture.claim(session, fixture.item(job, fixture.dueStarts()[0]))
+            .grant()
         let again = try #require(try await fixture.store.run(retry.run))
-        _ = try await fixture.store.kill(fixture.order(retry.run))
+        _ = try await fixture.store.kill(fixture.killOrder(retry.run))
         try await fixture.finish(session, retry, as: .killed)
         let killed = try #require(try await fixture.store.run(retry.run))
 
@@ -45,7 +46,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         let start = try await fixture.store.eventHead()
         fixture.advance(to: 120)
         // The job is busy, so this instant is skipped.
@@ -89,8 +90,8 @@ import Vocabulary
         }
         // The event has the run as it was then.
         try await fixture.finish(mine, outcomes[0].grant())
-        let told = try await fixture.other.events(after: start, limit: 10)?.first?.events ?? []
-        #expect(told.count == won.count && won.allSatisfy(told.contains))
+        let reported = try await fixture.other.events(after: start, limit: 10)?.first?.events ?? []
+        #expect(reported.count == won.count && won.allSatisfy(reported.contains))
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -101,11 +102,11 @@ import Vocabulary
         let session = try await fixture.session()
         let job = try await fixture.put()
         let start = try await fixture.store.eventHead()
-        _ = try await fixture.run(session, job)
+        _ = try await fixture.claimRun(session, job)
         _ = try await fixture.store.acceptHistory()
         #expect(try await fixture.store.events(after: start, limit: 10) == nil)
         let next = try await fixture.store.eventHead()
-        _ = try await fixture.run(try await fixture.session(), job, from: 60, at: 120)
+        _ = try await fixture.claimRun(try await fixture.session(), job, from: 60, at: 120)
         #expect(try await fixture.store.events(after: next, limit: 10)?.count == 1)
     }
 
@@ -118,10 +119,10 @@ import Vocabulary
         let session = try await fixture.session()
         let job = try await fixture.put()
         let start = try await fixture.store.eventHead()
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         try await fixture.finish(session, grant)
         let old = try #require(try await fixture.store.events(after: start, limit: 10))
-        let second = try await fixture.run(session, job, from: 60, at: 1_000)
+        let second = try await fixture.claimRun(session, job, from: 60, at: 1_000)
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.events(after: start, limit: 10) == nil)
         #expect(try await fixture.store.events(after: old[0].position, limit: 10) == nil)
@@ -135,8 +136,9 @@ import Vocabulary
         let jobs = try await makeJobs(8, in: fixture.store)
         fixture.clock.advance(by: .seconds(3_600))
         let start = try await fixture.store.eventHead()
+        // Each job runs 15 times, and each run has two events: its claim and its end.
         let expected = jobs.count * 15 * 2
-        async let told = follow(fixture.other, after: start, until: expected)
+        async let reported = follow(fixture.other, after: start, until: expected)
         try await withThrowingTaskGroup(of: Void.self) { group in
             for (place, store) in [fixture.store, fixture.other, fixture.store, fixture.other]
                 .enumerated()
@@ -152,7 +154,7 @@ import Vocabulary
             }
             try await group.waitForAll()
         }
-        let events = try await told
+        let events = try await reported
         #expect(events.count == expected)
         let claimed = events.filter { if case .claimed = $0 { true } else { false } }
         let ended = events.filter { if case .ended = $0 { true } else { false } }

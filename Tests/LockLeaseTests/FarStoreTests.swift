@@ -80,7 +80,7 @@ import Vocabulary
             for store in [fixture.store, fixture.other, fixture.other] {
                 group.addTask {
                     while await started.keys.count < total {
-                        let grants = try await take(by: store, in: flows)
+                        let grants = try await claimDue(by: store, in: flows)
                         await started.add(grants)
                         var open = RunFilter()
                         open.states = [.open]
@@ -93,10 +93,10 @@ import Vocabulary
         }
         let keys = await started.keys
         #expect(keys.count == total && Set(keys).count == total)
-        #expect(try await flows.due().isEmpty)
+        #expect(try await flows.dueJobs().isEmpty)
     }
 
-    private func take(by store: any LeaseStore, in flows: FlowFixture) async throws -> [Grant] {
+    private func claimDue(by store: any LeaseStore, in flows: FlowFixture) async throws -> [Grant] {
         let items = try await store.dueStarts(perJob: 100).map {
             flows.fixture.item(try #require(flows.jobs[$0.name.name]), $0)
         }

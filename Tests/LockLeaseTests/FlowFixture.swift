@@ -9,7 +9,8 @@ struct FlowFixture {
     let fixture: StoreFixture
     var session: SessionID
     private(set) var jobs: [String: ObjectRecord] = [:]
-    var snapshot = ClaimContext()
+    /// What a node would add to each claim from its own knowledge, such as the living nodes.
+    var claimContext = ClaimContext()
 
     init(_ backEnd: BackEnd, _ specs: [String: Value]) async throws {
         try await self.init(on: StoreFixture(backEnd), specs)
@@ -21,6 +22,9 @@ struct FlowFixture {
         try await put(specs)
     }
 
+    /// Commits the jobs as one graph.
+    ///
+    /// A spec without a task gets the command `true`.
     mutating func put(_ specs: [String: Value], paused: String? = nil) async throws {
         var members: [String: JobGraph.Member] = [:]
         for (name, value) in specs {
@@ -48,14 +52,14 @@ struct FlowFixture {
 
     func claim(_ items: [ClaimItem]) async throws -> [Grant] {
         var items = items
-        for index in items.indices { items[index].snapshot = snapshot }
+        for index in items.indices { items[index].snapshot = claimContext }
         return try await fixture.store.claimWithInputs(session, id: fixture.request(), items: items)
             .flatMap(\.grants)
     }
 
     /// Claims the instant of a job that is due at this minute.
     @discardableResult
-    func tick(_ name: String, minute: Int64 = 1) async throws -> [Grant] {
+    func claimScheduled(_ name: String, minute: Int64 = 1) async throws -> [Grant] {
         fixture.advance(to: minute * 60)
         return try await claim([
             fixture.item(#require(jobs[name]), from: minute * 60 - 60, runs: [minute * 60])
@@ -64,9 +68,9 @@ struct FlowFixture {
 
     /// Claims all pending starts that are due, or those of one job.
     @discardableResult
-    func take(_ name: String? = nil) async throws -> [Grant] {
+    func claimDue(_ name: String? = nil) async throws -> [Grant] {
         let due = try await fixture.store.dueStarts(perJob: 1_000).filter {
-            $0.name.name == name ?? $0.name.name
+            name == nil || $0.name.name == name
         }
         return try await claim(due.map { fixture.item(try #require(jobs[$0.name.name]), $0) })
     }
@@ -117,7 +121,9 @@ struct FlowFixture {
     }
 
     /// The jobs of the pending starts that are due.
-    func due() async throws -> [String] { try await fixture.due().map(\.name.name).sorted() }
+    func dueJobs() async throws -> [String] {
+        try await fixture.dueStarts().map(\.name.name).sorted()
+    }
 
     func skips(_ name: String) async throws -> [SkipReason] {
         try await fixture.skips(#require(jobs[name])).map(\.reason)
@@ -162,7 +168,7 @@ struct FlowFixture {
         as state: RunState = .succeeded,
         _ results: [String: String] = [:]
     ) async throws -> FlowOutcome {
-        let id = RunID(fixture.fresh("M"))
+        let id = RunID(fixture.uniqueName("M"))
         var order = FlowOrder.Mark(
             UID("uid-\(name)"),
             StoreFixture.at(60),
@@ -174,7 +180,9 @@ struct FlowFixture {
         return try await fixture.other.applyFlowOrder(.mark(order), posting: [])
     }
 
-    func applyFlowOrder(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
+    /// Applies an order to the chain of the job `a` at the first minute; returns the jobs that it
+    /// changed.
+    func jobsChanged(by order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
         try await fixture.other.applyFlowOrder(
             order(UID("uid-a"), StoreFixture.at(60), "ann"),
             posting: []

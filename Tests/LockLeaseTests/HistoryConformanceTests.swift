@@ -32,7 +32,7 @@ import Vocabulary
             policy: StoreFixture.policy(.queue, retries: 3, nodeLoss: .retry(limit: 3))
         )
         let idle = try await fixture.put("idle")
-        let run = try await fixture.run(session, busy)
+        let run = try await fixture.claimRun(session, busy)
         _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [60 + 60], to: 120))
         fixture.advance(to: 180)
         _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [120]))
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(try await fixture.skips(busy).first?.through == StoreFixture.at(120))
         // And from here on all is as before.
         let again = try await fixture.session()
-        #expect(try await fixture.run(again, busy, from: 180, at: 240).fence > run.fence)
+        #expect(try await fixture.claimRun(again, busy, from: 180, at: 240).fence > run.fence)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -62,7 +62,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         let start = try await fixture.store.addManualStart(
             job.key,
             id: fixture.request(),
@@ -70,7 +70,7 @@ import Vocabulary
         )
         _ = try await fixture.store.acceptHistory()
         let next = try await fixture.session()
-        let fresh = try await fixture.run(next, job, from: 60, at: 120)
+        let fresh = try await fixture.claimRun(next, job, from: 60, at: 120)
         let new = try await fixture.put("new")
         let other = try await fixture.store.addManualStart(
             job.key,
@@ -81,7 +81,9 @@ import Vocabulary
         #expect(next.rawValue > session.rawValue + 1_000_000)
         #expect(fresh.fence.rawValue > grant.fence.rawValue + 1_000_000)
         #expect(other.id.rawValue > start.id.rawValue + 1_000_000)
-        #expect(try await fixture.run(next, new, from: 120, at: 180).fence.rawValue > 1_000_000)
+        #expect(
+            try await fixture.claimRun(next, new, from: 120, at: 180).fence.rawValue > 1_000_000
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -89,7 +91,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put()
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         _ = try await fixture.store.acceptHistory()
         fixture.advance(to: 120)
         await #expect(throws: StoreError.sessionLost) {

@@ -26,7 +26,11 @@ import Vocabulary
         return try await store.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
 
-    private func claim(_ job: ObjectRecord, _ session: SessionID, at seconds: Int64) -> ClaimItem {
+    private func claimItem(
+        _ job: ObjectRecord,
+        _ session: SessionID,
+        at seconds: Int64
+    ) -> ClaimItem {
         ClaimItem(
             job: job.uid,
             revision: job.revision,
@@ -50,7 +54,7 @@ import Vocabulary
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
-        let item = claim(job, session, at: 60)
+        let item = claimItem(job, session, at: 60)
         let won = try await store.claim(session, id: RequestID("2"), items: [item])
         #expect(won[0].grants.count == 1)
         _ = try await store.renew(session)
@@ -81,7 +85,7 @@ import Vocabulary
             _ = try await store.claim(
                 session,
                 id: RequestID("2"),
-                items: [claim(job, session, at: 60)]
+                items: [claimItem(job, session, at: 60)]
             )
         }
         #expect(await refusal { try await store.renew(session) } == nil)
@@ -93,7 +97,7 @@ import Vocabulary
         _ = try await store.renew(session)
         let backup = await model.backUp()
         clock.advance(by: .seconds(60))
-        let item = claim(job, session, at: 60)
+        let item = claimItem(job, session, at: 60)
         _ = try await store.claim(session, id: RequestID("2"), items: [item])
         await model.restore(backup)
         // The renewal is a write as well, but must not hide the one that was lost.
@@ -109,7 +113,7 @@ import Vocabulary
         let job = try await put("job", id: "1")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
-        let item = claim(job, session, at: 60)
+        let item = claimItem(job, session, at: 60)
         await model.loseNextClaimResponse()
         let id = RequestID("2")
         let lost = await refusal { try await store.claim(session, id: id, items: [item]) }

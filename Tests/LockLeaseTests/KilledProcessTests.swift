@@ -63,6 +63,7 @@ import Vocabulary
         let store = try SQLiteLeaseStore(path: path)
         let before = try await store.identify()
         await #expect(processExitsWith: .signal(SIGKILL)) { [path = path as String] in
+            // The child dies while it holds the lock for writers, in the middle of a transaction.
             let turn = try FileLock(path: path + ".wlock")
             guard try turn.lock(within: .seconds(10)) else { return }
             let connection = try Connection(path: path)

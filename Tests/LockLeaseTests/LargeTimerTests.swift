@@ -46,6 +46,7 @@ import Vocabulary
     @Test(arguments: [BackEnd.sqlite, .postgres], [TimerData.byteLimit, 1 << 20])
     func `limit a batch, which small ones do not`(_ backEnd: BackEnd, size: Int) async throws {
         let timers = try await TimerFixture(backEnd)
+        // As many timers as make 9 MiB.
         let keys = (0..<(9 << 20) / size).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0, String(repeating: "x", count: size))), keys)
         if size > TimerData.byteLimit {
@@ -59,6 +60,9 @@ import Vocabulary
         }
     }
 
+    /// Of a quota of 400 bytes, 300 may be used, and a large timer counts three times its size.
+    ///
+    /// `large`: the bytes of existing large timers. `expected`: how many more of 10 bytes fit.
     @Test(arguments: [(0, 0, 10), (150, 0, 5), (0, 50, 5), (150, 50, 1), (300, 0, 0)])
     func `leave a quarter of etcd free`(used: Int, large: Int, expected: Int) {
         var space = LargeTimerSpace(quota: 400, used: used, large: ["old": large])
@@ -72,6 +76,7 @@ import Vocabulary
         let counts = ["a", "b"].map { tenant in
             (1...10).count { _ in space.reserve(10, for: tenant) }
         }
+        // A tenant must leave as much space free as it uses, so `a` stops before all is taken.
         #expect(counts == [4, 3])
     }
 }

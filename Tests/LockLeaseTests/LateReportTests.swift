@@ -9,11 +9,11 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (silent, heir) = try await (fixture.session("a"), fixture.session("b"))
         let job = try await fixture.put(policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
-        let grant = try await fixture.run(silent, job)
+        let grant = try await fixture.claimRun(silent, job)
         try await fixture.expire(silent)
         let lost = try await fixture.store.takeOver(silent, by: heir, limit: 10)
         #expect(lost.map(\.ending.unconfirmedEnd) == [.nodeSilent])
-        let waiting = try #require(try await fixture.due().first)
+        let waiting = try #require(try await fixture.dueStarts().first)
         let repetition = try await fixture.claim(heir, fixture.item(job, waiting)).grant()
 
         // Twice, as after an answer that was lost.
@@ -34,11 +34,11 @@ import Vocabulary
             backEnd,
             ["a": ["node_loss": .string(nodeLoss)], "b": ["after": "a"]]
         )
-        let grants = try await flow.tick("a")
+        let grants = try await flow.claimScheduled("a")
         try await flow.fixture.store.closeSession(flow.session)
-        #expect(try await flow.due() == (nodeLoss == "lost" ? [] : ["a"]))
+        #expect(try await flow.dueJobs() == (nodeLoss == "lost" ? [] : ["a"]))
         try await flow.end(grants, ["rows": "7"])
-        #expect(try await flow.due() == ["b"])
+        #expect(try await flow.dueJobs() == ["b"])
         #expect(try await flow.runs("a").map(\.state) == [.succeeded])
         #expect(try await flow.runs("a").map(\.values.results) == [["rows": "7"]])
     }
@@ -47,10 +47,10 @@ import Vocabulary
     func `gives a run that never began its next attempt`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        let grant = try await fixture.run(session, fixture.put())
+        let grant = try await fixture.claimRun(session, fixture.put())
         try await fixture.store.closeSession(session)
         for _ in 1...2 { try await fixture.finish(session, grant, as: .returned) }
-        #expect(try await fixture.due().map(\.key.attempt) == [2])
+        #expect(try await fixture.dueStarts().map(\.key.attempt) == [2])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -83,25 +83,25 @@ import Vocabulary
             backEnd,
             ["a": shards > 1 ? ["shards": .integer(shards)] : [:], "b": ["after": "a"]]
         )
-        let grants = try await flow.tick("a") + flow.take("a")
+        let grants = try await flow.claimScheduled("a") + flow.claimDue("a")
         if shards > 1 { try await flow.end(grants.prefix(1)) }
         try await flow.fixture.store.closeSession(flow.session)
         #expect(try await flow.skips("b") == [.after])
         for _ in 1...2 { try await flow.end(grants.suffix(2), as: .returned) }
         flow.session = try await flow.fixture.session("heir")
-        let again = try await flow.take()
+        let again = try await flow.claimDue()
         #expect(again.map(\.key.shard) == grants.suffix(2).map(\.key.shard))
         try await flow.end(again)
-        #expect(try await flow.due() == ["b"])
+        #expect(try await flow.dueJobs() == ["b"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `starts nothing once another job follows the loss`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": [:], "b": ["after": ["a": "failed"]]])
-        let grants = try await flow.tick("a")
+        let grants = try await flow.claimScheduled("a")
         try await flow.fixture.store.closeSession(flow.session)
         try await flow.end(grants, as: .returned)
-        #expect(try await flow.due() == ["b"])
+        #expect(try await flow.dueJobs() == ["b"])
         #expect(try await flow.runs("a").map(\.state) == [.lost])
     }
 
@@ -111,24 +111,24 @@ import Vocabulary
             backEnd,
             ["a": [:], "b": ["after": "a"], "c": ["after": "a"]]
         )
-        try await flow.end(flow.tick("a"))
-        let grants = try await flow.take("b")
+        try await flow.end(flow.claimScheduled("a"))
+        let grants = try await flow.claimDue("b")
         try await flow.fixture.store.closeSession(flow.session)
-        #expect(try await flow.applyFlowOrder(FlowOrder.kill) == ["c"])
+        #expect(try await flow.jobsChanged(by: FlowOrder.kill) == ["c"])
         try await flow.end(grants, as: .returned)
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `starts no shard beside those of a later time`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["shards": 2]])
-        let grants = try await flow.tick("a") + flow.take()
+        let grants = try await flow.claimScheduled("a") + flow.claimDue()
         try await flow.fixture.store.closeSession(flow.session)
         var heir = flow
         heir.session = try await flow.fixture.session("heir")
-        #expect(try await (heir.tick("a", minute: 2) + heir.take()).count == 2)
+        #expect(try await (heir.claimScheduled("a", minute: 2) + heir.claimDue()).count == 2)
         try await flow.end(grants, as: .returned)
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
     }
 
     @Test(arguments: BackEnd.allCases, [false, true])
@@ -146,8 +146,8 @@ import Vocabulary
         let grant = try await fixture.claim(session, fixture.item(job, start)).grant()
         if isLate { try await fixture.store.closeSession(session) }
         try await fixture.finish(session, grant, as: .returned)
-        #expect(try await fixture.due().map(\.cause) == [.manual(by: "ann")])
-        _ = try await fixture.store.kill(fixture.order(grant.run))
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().map(\.cause) == [.manual(by: "ann")])
+        _ = try await fixture.store.kill(fixture.killOrder(grant.run))
+        #expect(try await fixture.dueStarts().isEmpty)
     }
 }

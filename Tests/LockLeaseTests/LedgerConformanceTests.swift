@@ -4,7 +4,7 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct `The ledger` {
-    private func entry(_ action: String) -> [LedgerWrite] {
+    private func auditWrite(_ action: String) -> [LedgerWrite] {
         [
             .audit(
                 AuditEntry(
@@ -37,22 +37,22 @@ import Vocabulary
         #expect(try await fixture.other.ledger(under: "") == [LedgerEntry(key: "b", value: [2])])
     }
 
+    /// The second round of the loop repeats each call, which changes nothing.
     @Test(arguments: BackEnd.allCases)
     func `records a call if and only if the call changed something`(
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
-        let (store, job) = (
-            fixture.store, try await fixture.put(policy: StoreFixture.policy(.queue))
-        )
-        let run = try await fixture.run(try await fixture.session(), job).run
+        let store = fixture.store
+        let job = try await fixture.put(policy: StoreFixture.policy(.queue))
+        let run = try await fixture.claimRun(try await fixture.session(), job).run
         let removal = ObjectEdit(key: job.key, expecting: .any, uid: job.uid, change: .delete)
         await #expect(throws: StoreError.ledgerChanged("b")) {
             try await store.commit(
                 [removal],
                 id: fixture.request(),
                 author: "ann",
-                posting: entry("refused") + [.expect("b", [1])]
+                posting: auditWrite("refused") + [.expect("b", [1])]
             )
         }
         let past = BackfillOrder(
@@ -67,31 +67,36 @@ import Vocabulary
                 id: RequestID("1"),
                 author: "ann",
                 inputs: [:],
-                posting: entry("start")
+                posting: auditWrite("start")
             )
-            _ = try await store.cancel(start.id, of: job.uid, by: "ann", posting: entry("cancel"))
+            _ = try await store.cancel(
+                start.id,
+                of: job.uid,
+                by: "ann",
+                posting: auditWrite("cancel")
+            )
             _ = try await store.backfill(
                 past,
                 id: RequestID("2"),
                 author: "ann",
-                posting: entry("backfill")
+                posting: auditWrite("backfill")
             )
-            _ = try await store.kill(fixture.order(run), posting: entry("kill"))
+            _ = try await store.kill(fixture.killOrder(run), posting: auditWrite("kill"))
             fixture.clock.advance(by: .seconds(-1))
             _ = try await store.commit(
                 [removal],
                 id: RequestID("3"),
                 author: "ann",
-                posting: entry("delete")
+                posting: auditWrite("delete")
             )
         }
         let told = try await fixture.other.audit(limit: 10)
         #expect(
             told.map { .audit($0.entry) }
-                == ["delete", "kill", "backfill", "cancel", "start"].flatMap(entry)
+                == ["delete", "kill", "backfill", "cancel", "start"].flatMap(auditWrite)
         )
         fixture.advance(to: 100)
-        try await store.post(entry("later"))
+        try await store.post(auditWrite("later"))
         try await store.pruneAudit(before: StoreFixture.at(100))
         #expect(try await store.audit(limit: 10).map(\.entry.action) == ["later"])
     }
@@ -101,7 +106,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         try await withThrowingDiscardingTaskGroup { group in
             for store in [fixture.store, fixture.other] {
-                group.addTask { for _ in 1...15 { try await store.post(entry("x")) } }
+                group.addTask { for _ in 1...15 { try await store.post(auditWrite("x")) } }
             }
         }
         #expect(try await fixture.store.audit(limit: 100).count == 30)
@@ -114,7 +119,12 @@ import Vocabulary
         try await fixture.store.addUpRuns()
         var ids: [RunID] = []
         for (minute, state) in [(Int64(1), RunState.failed), (2, .succeeded), (3, .open)] {
-            let grant = try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+            let grant = try await fixture.claimRun(
+                session,
+                job,
+                from: minute * 60 - 60,
+                at: minute * 60
+            )
             ids.insert(grant.run, at: 0)
             fixture.clock.advance(by: .seconds(minute))
             if state != .open { try await fixture.finish(session, grant, as: state) }
@@ -122,6 +132,7 @@ import Vocabulary
             try await fixture.store.addUpRuns()
             try await rival
         }
+        // The job's totals, and those of its whole tenant.
         for name in ["job", nil] {
             let key = RunTotals.key(
                 on: RunTotals.day(of: StoreFixture.start),
@@ -129,12 +140,9 @@ import Vocabulary
                 job: name
             )
             let totals = RunTotals(try await fixture.store.ledger(key))
-            #expect(
-                [
-                    totals.duration.count, totals.failures, totals.duration.sum,
-                    totals.duration.longest,
-                ] == [2, 1, 3_000, 2_000]
-            )
+            // The two runs that have ended took one second and two.
+            #expect(totals.duration.count == 2 && totals.failures == 1)
+            #expect(totals.duration.sum == 3_000 && totals.duration.longest == 2_000)
         }
         let recent = try await fixture.other.recentRuns(of: [job.uid, UID("none")], count: 1)
         #expect(

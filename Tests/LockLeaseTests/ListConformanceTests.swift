@@ -101,7 +101,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let first = try await fixture.put("a", policy: StoreFixture.policy(.allow(limit: nil)))
-        let before = try await fixture.run(session, first)
+        let before = try await fixture.claimRun(session, first)
         let tombstone = try await fixture.delete("a")
         #expect(tombstone.isDeleted && tombstone.body.isEmpty && tombstone.uid == first.uid)
         #expect(try await fixture.store.object(StoreFixture.key("a")) == tombstone)
@@ -111,7 +111,7 @@ import Vocabulary
         #expect(second.uid != first.uid)
         #expect(second.version == Version(3))
         #expect(second.createdAt == StoreFixture.at(90))
-        let after = try await fixture.run(session, second, from: 90, at: 120)
+        let after = try await fixture.claimRun(session, second, from: 90, at: 120)
         #expect(after.fence > before.fence)
         // The old job's run ends as if nothing had happened.
         #expect(try await fixture.finish(session, before) == .recorded(retry: nil))

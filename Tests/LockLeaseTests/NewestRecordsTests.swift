@@ -79,6 +79,7 @@ extension StoreFixture {
         }
         filter.isByScheduledTime = false
         (filter.from, filter.through) = (at(20), at(20))
+        // Only the third run has the scheduled time of 20 s.
         if try await store.runs(filter).map(\.id) != [runs[2].id] { wrong.append(at(20)) }
         return wrong
     }

@@ -18,14 +18,14 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
-        let first = try await fixture.run(session, job)
+        let first = try await fixture.claimRun(session, job)
         fixture.advance(to: 120)
         #expect(
             try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .won([])
         )
         #expect(try await fixture.skips(job) == [Self.skipped(120, .overlap)])
         try await fixture.finish(session, first)
-        _ = try await fixture.run(session, job, from: 120, at: 180)
+        _ = try await fixture.claimRun(session, job, from: 120, at: 180)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -35,8 +35,9 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
-        let first = try await fixture.run(session, job, at: 1)
+        let first = try await fixture.claimRun(session, job, at: 1)
         fixture.advance(to: 302)
+        // Seven claims of 43 times each bring 301 times, one more than may wait.
         for from in stride(from: Int64(1), to: 302, by: 43) {
             var item = fixture.item(job, from: from, runs: Array(from + 1...from + 43))
             item.queueLimit = 300
@@ -45,7 +46,7 @@ import Vocabulary
         #expect(try await fixture.skips(job) == [Self.skipped(302, .overlap)])
         #expect(try await fixture.store.pendingStarts(of: job.uid).count == 300)
         try await fixture.finish(session, first)
-        #expect(try await fixture.due().map(\.key.scheduledTime) == [StoreFixture.at(2)])
+        #expect(try await fixture.dueStarts().map(\.key.scheduledTime) == [StoreFixture.at(2)])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -58,10 +59,10 @@ import Vocabulary
         fixture.advance(to: 600)
         let item = fixture.item(job, runs: [60, 120, 180], cause: .catchUp)
         var grant = try await fixture.claim(session, item).grant()
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         for expected: Int64 in [120, 180] {
             try await fixture.finish(session, grant)
-            let due = try await fixture.due()
+            let due = try await fixture.dueStarts()
             #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(expected)])
             #expect(due.map(\.cause) == [.catchUp])
             grant = try await fixture.claim(session, fixture.item(job, due[0])).grant()
@@ -76,7 +77,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
-        _ = try await fixture.run(session, job)
+        _ = try await fixture.claimRun(session, job)
         fixture.advance(to: 600)
         let item = fixture.item(job, from: 60, runs: [120, 180], cause: .catchUp)
         #expect(try await fixture.claim(session, item) == .won([]))
@@ -92,7 +93,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
-        let first = try await fixture.run(session, job)
+        let first = try await fixture.claimRun(session, job)
         let pulse = try await fixture.store.pulse().pendingStarts
         fixture.advance(to: 180)
         #expect(
@@ -103,11 +104,11 @@ import Vocabulary
             try await fixture.claim(session, fixture.item(job, from: 120, runs: [180])) == .won([])
         )
         #expect(try await fixture.skips(job) == [Self.skipped(180, .overlap)])
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         let waiting = try await fixture.store.pulse().pendingStarts
         try await fixture.finish(session, first)
         #expect(try await fixture.store.pulse().pendingStarts > waiting)
-        let due = try await fixture.due()
+        let due = try await fixture.dueStarts()
         #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(120)])
         #expect(due.map(\.cause) == [.queued])
         // A waiting start goes first: a newer scheduled time does not overtake it.
@@ -123,14 +124,14 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
-        var grant = try await fixture.run(session, job)
+        var grant = try await fixture.claimRun(session, job)
         fixture.advance(to: 600)
         let item = fixture.item(job, from: 60, runs: [120, 180, 240], cause: .catchUp)
         #expect(try await fixture.claim(session, item) == .won([]))
         var seen: [Instant] = []
         while true {
             try await fixture.finish(session, grant)
-            guard let next = try await fixture.due().first else { break }
+            guard let next = try await fixture.dueStarts().first else { break }
             seen.append(next.key.scheduledTime)
             grant = try await fixture.claim(session, fixture.item(job, next)).grant()
         }
@@ -145,7 +146,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.replace, retries: 3))
-        let first = try await fixture.run(session, job)
+        let first = try await fixture.claimRun(session, job)
         let pulse = try await fixture.store.pulse()
         fixture.advance(to: 180)
         #expect(
@@ -159,11 +160,11 @@ import Vocabulary
             try await fixture.claim(session, fixture.item(job, from: 120, runs: [180])) == .won([])
         )
         #expect(try await fixture.skips(job) == [Self.skipped(120, .superseded)])
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         // What was killed is not retried, whatever its process made of the signal.
         let ended = try await fixture.finish(session, first, as: .failed)
         #expect(ended == .recorded(retry: nil))
-        let due = try await fixture.due()
+        let due = try await fixture.dueStarts()
         #expect(due.map(\.cause) == [.replacement])
         #expect(due.map(\.key.scheduledTime) == [StoreFixture.at(180)])
         #expect(try await fixture.claim(session, fixture.item(job, due[0])).grants.count == 1)

@@ -5,10 +5,11 @@ import Vocabulary
 @Suite struct `Shards and pools` {
     @Test func `cancelled shards make no room for further ones`() async throws {
         let flow = try await FlowFixture(.sqlite, ["a": ["shards": 300]])
-        try await flow.tick("a")
-        let part = try await flow.fixture.due()[0]
+        try await flow.claimScheduled("a")
+        let part = try await flow.fixture.dueStarts()[0]
         _ = try await flow.fixture.store.cancel(part.id, of: part.key.job, by: "ann")
-        #expect(try await flow.take().count == 255)
+        // At most 256 shards wait or run at a time, and one of those was cancelled.
+        #expect(try await flow.claimDue().count == 255)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -19,19 +20,20 @@ import Vocabulary
             backEnd,
             ["a": [:], "b": ["after": "a", "shards": "{{after.a.n}}"], "c": ["after": "b"]]
         )
-        try await flow.end(flow.tick("a"), ["n": "260"])
-        try await flow.take()
-        let window = try await flow.take()
+        // The first claim divides the start into shards, of which 256 wait or run at a time.
+        try await flow.end(flow.claimScheduled("a"), ["n": "260"])
+        try await flow.claimDue()
+        let window = try await flow.claimDue()
         #expect(window.count == 256)
         try await flow.end(window.dropFirst())
-        try await flow.end(flow.take())
+        try await flow.end(flow.claimDue())
         try await flow.end(window.prefix(1), as: .failed)
-        #expect(try await flow.due() == [])
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == ["b"])
-        let again = try await flow.take()
+        #expect(try await flow.dueJobs() == [])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["b"])
+        let again = try await flow.claimDue()
         #expect(again.map(\.key.shard.description) == ["1/260"])
         try await flow.end(again)
-        #expect(try await flow.due() == ["c"])
+        #expect(try await flow.dueJobs() == ["c"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -42,12 +44,12 @@ import Vocabulary
             backEnd,
             ["a": [:], "b": ["after": "a", "shards": 3, "retries": 1]]
         )
-        try await flow.end(flow.tick("a"))
-        try await flow.take()
-        let parts = try await flow.take()
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.claimDue()
+        let parts = try await flow.claimDue()
         let start = try await flow.fixture.store.eventHead()
         try await flow.end(parts.prefix(1), as: .failed)
-        try await flow.end(flow.take(), as: .failed)
+        try await flow.end(flow.claimDue(), as: .failed)
         try await flow.end(parts.dropFirst())
         let batches = try #require(try await flow.fixture.other.events(after: start, limit: 20))
         var consequences: [RunConsequence] = []
@@ -65,17 +67,18 @@ import Vocabulary
             backEnd,
             ["a": ["shards": "nodes", "retries": 1, "start_deadline": "2m"]]
         )
-        flow.snapshot.nodes = (1...50).map { NodeName("n\($0)") }
-        try await flow.tick("a")
-        #expect(try await flow.due().count == 50)
-        try await flow.end(flow.take(), as: .failed)
-        let own = try await flow.take()
+        flow.claimContext.nodes = (1...50).map { NodeName("n\($0)") }
+        try await flow.claimScheduled("a")
+        #expect(try await flow.dueJobs().count == 50)
+        try await flow.end(flow.claimDue(), as: .failed)
+        let own = try await flow.claimDue()
         #expect(own.map(\.cause) == [.shard(on: NodeName("n1"))])
         try await flow.end(own)
-        try await flow.tick("a", minute: 2)
+        try await flow.claimScheduled("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
         flow.fixture.advance(to: 180)
-        #expect(try await flow.take().count == 49)
+        // After the start deadline of two minutes, this node may claim the other nodes' shards.
+        #expect(try await flow.claimDue().count == 49)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -92,15 +95,16 @@ import Vocabulary
         try await flow.fixture.other.post([
             PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
         ])
-        for name in ["a", "b", "c"] { try await flow.tick(name) }
-        let first = try await flow.take()
+        for name in ["a", "b", "c"] { try await flow.claimScheduled(name) }
+        let first = try await flow.claimDue()
         #expect(first.map(\.key.job.text) == ["uid-b"])
         flow.fixture.advance(to: 70)
-        #expect(try await flow.take() == [])
+        #expect(try await flow.claimDue() == [])
         try await flow.end(first)
-        #expect(try await flow.take("a") == [])
+        #expect(try await flow.claimDue("a") == [])
+        // The free slot was reserved for `c` for two seconds.
         flow.fixture.advance(to: 72)
-        #expect(try await flow.take("a").count == 1)
+        #expect(try await flow.claimDue("a").count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -114,36 +118,38 @@ import Vocabulary
         try await flow.fixture.other.post([
             PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
         ])
-        for name in ["a", "b"] { try await flow.tick(name) }
+        for name in ["a", "b"] { try await flow.claimScheduled(name) }
         flow.fixture.advance(to: 62)
-        for _ in 1...3 { try await flow.end(flow.take("a")) }
-        #expect(try await flow.due() == ["b"])
+        for _ in 1...3 { try await flow.end(flow.claimDue("a")) }
+        #expect(try await flow.dueJobs() == ["b"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `a run on every node waits while its claims name no node`(_ backEnd: BackEnd) async throws
     {
         var flow = try await FlowFixture(backEnd, ["a": ["shards": "nodes"]])
-        try await flow.tick("a")
-        #expect(try await flow.take().isEmpty)
+        try await flow.claimScheduled("a")
+        #expect(try await flow.claimDue().isEmpty)
         #expect(try await flow.skips("a").isEmpty)
-        flow.snapshot.nodes = [NodeName("n1")]
-        try await flow.take()
-        #expect(try await flow.take().map(\.cause) == [.shard(on: NodeName("n1"))])
+        flow.claimContext.nodes = [NodeName("n1")]
+        try await flow.claimDue()
+        #expect(try await flow.claimDue().map(\.cause) == [.shard(on: NodeName("n1"))])
     }
 
     @Test(arguments: BackEnd.allCases, [false, true])
     func `killing a pending retry ends the step`(_ backEnd: BackEnd, hasShards: Bool) async throws {
         let spec: Value = hasShards ? ["retries": 1, "shards": 2] : ["retries": 1]
         let flow = try await FlowFixture(backEnd, ["a": spec, "tidy": ["after": ["a": "ended"]]])
-        var grants = try await flow.tick("a")
+        var grants = try await flow.claimScheduled("a")
         if hasShards {
-            grants = try await flow.take()
+            grants = try await flow.claimDue()
             try await flow.end(grants.dropFirst())
         }
         try await flow.end(grants.prefix(1), as: .failed)
-        #expect(try await flow.due() == ["a"])
-        _ = try await flow.fixture.store.kill(flow.fixture.order(try #require(grants.first).run))
-        #expect(try await flow.due() == ["tidy"])
+        #expect(try await flow.dueJobs() == ["a"])
+        _ = try await flow.fixture.store.kill(
+            flow.fixture.killOrder(try #require(grants.first).run)
+        )
+        #expect(try await flow.dueJobs() == ["tidy"])
     }
 }

@@ -20,10 +20,10 @@ import Vocabulary
         #expect(first.key.scheduledTime == StoreFixture.start.advanced(by: .milliseconds(1)))
         #expect(try await fixture.store.pulse().pendingStarts == pulse + 1)
         #expect(try await fixture.store.addManualStart(job.key, id: id, author: "ann") == first)
-        #expect(try await fixture.due() == [first])
+        #expect(try await fixture.dueStarts() == [first])
         _ = try await fixture.claim(session, fixture.item(job, first)).grant()
         #expect(try await fixture.store.addManualStart(job.key, id: id, author: "ann") == first)
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -59,7 +59,7 @@ import Vocabulary
         )
         _ = try await fixture.claim(session, fixture.item(job, first)).grant()
         // There is room for one run only, so the other is not due; it waits all the same.
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.store.pendingStarts(of: job.uid) == [second])
         #expect(try await fixture.store.pendingStarts(of: UID("none")).isEmpty)
         let third = try await fixture.store.addManualStart(
@@ -141,7 +141,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         await #expect(throws: StoreError.jobBusy(grant.run)) {
             try await fixture.store.addManualStart(job.key, id: fixture.request(), author: "ann")
         }
@@ -161,8 +161,8 @@ import Vocabulary
         let session = try await fixture.session()
         let queue = try await fixture.put("queue", policy: StoreFixture.policy(.queue))
         let replace = try await fixture.put("replace", policy: StoreFixture.policy(.replace))
-        let queued = try await fixture.run(session, queue)
-        let replaced = try await fixture.run(session, replace)
+        let queued = try await fixture.claimRun(session, queue)
+        let replaced = try await fixture.claimRun(session, replace)
         for job in [queue, replace] {
             _ = try await fixture.store.addManualStart(
                 job.key,
@@ -170,12 +170,12 @@ import Vocabulary
                 author: "ann"
             )
         }
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.store.renew(session).kills.map(\.run) == [replaced.run])
         #expect(try await fixture.store.renew(session).kills.map(\.author) == ["ann"])
         try await fixture.finish(session, replaced, as: .killed)
         try await fixture.finish(session, queued)
-        #expect(try await fixture.due().map(\.name) == [queue.key, replace.key])
+        #expect(try await fixture.dueStarts().map(\.name) == [queue.key, replace.key])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -183,26 +183,26 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(retries: 1))
-        let failed = try await fixture.run(session, job)
+        let failed = try await fixture.claimRun(session, job)
         try await fixture.finish(session, failed, as: .failed)
-        let retry = try #require(await fixture.due().first)
+        let retry = try #require(await fixture.dueStarts().first)
         let paused = try await fixture.put(
             policy: StoreFixture.policy(retries: 1, isEnabled: false)
         )
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.claim(session, fixture.item(paused, retry)) == .disabled)
         let manual = try await fixture.store.addManualStart(
             job.key,
             id: fixture.request(),
             author: "ann"
         )
-        #expect(try await fixture.due() == [manual])
+        #expect(try await fixture.dueStarts() == [manual])
         let grant = try await fixture.claim(session, fixture.item(paused, manual)).grant()
         try await fixture.finish(session, grant)
         let pulse = try await fixture.store.pulse().pendingStarts
         _ = try await fixture.put(policy: StoreFixture.policy(retries: 1))
         #expect(try await fixture.store.pulse().pendingStarts > pulse)
-        #expect(try await fixture.due() == [retry])
+        #expect(try await fixture.dueStarts() == [retry])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -212,10 +212,10 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 1))
-        let failed = try await fixture.run(session, job)
+        let failed = try await fixture.claimRun(session, job)
         try await fixture.finish(session, failed, as: .failed, retryDelay: .seconds(30))
         fixture.clock.advance(by: .seconds(30))
-        let retry = try #require(await fixture.due().first)
+        let retry = try #require(await fixture.dueStarts().first)
         fixture.clock.advance(by: .seconds(-30))
         let early = try await fixture.claim(session, fixture.item(job, retry))
         #expect(early == .early(clock: StoreFixture.at(60)))
@@ -241,7 +241,7 @@ import Vocabulary
             author: "ann"
         )
         try await fixture.delete()
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.claim(session, fixture.item(job, pendingStart)) == .gone)
     }
 

@@ -11,7 +11,7 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        let run = try await fixture.run(
+        let run = try await fixture.claimRun(
             session,
             fixture.put(policy: StoreFixture.policy(retries: 1))
         )
@@ -31,8 +31,8 @@ import Vocabulary
         var flows = try await FlowFixture(backEnd, ["a": ["schedule": "* * * * *", "pool": "db"]])
         let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
         try await flows.fixture.store.post([PoolLimit.write(1, for: pool)])
-        try await flows.tick("a")
-        #expect(try await flows.take().count == 1)
+        try await flows.claimScheduled("a")
+        #expect(try await flows.claimDue().count == 1)
         let before = try await flows.fixture.store.pulse().pendingStarts
         try await flows.put(["a": ["schedule": "* * * * *"]])
         #expect(try await flows.fixture.store.pulse().pendingStarts == before + 1)

@@ -9,6 +9,7 @@ import Vocabulary
         "pod": ["namespace": "shop", "spec": ["containers": [["name": "a"]]]],
     ]
 
+    /// The open runs that no session owns.
     private func unwatched(_ flow: FlowFixture) async throws -> [RunRecord] {
         var filter = RunFilter()
         filter.session = .unowned
@@ -16,10 +17,11 @@ import Vocabulary
         return try await flow.fixture.other.runs(filter)
     }
 
-    /// Two nodes try it, and the first one wins.
+    /// Lets two callers try to adopt the first unwatched run, checks that only the first succeeds,
+    /// and returns the run that continues it.
     private func adopt(_ flow: FlowFixture, by session: SessionID) async throws -> Grant {
         let former = try #require(try await unwatched(flow).first)
-        let ids = (1...2).map { _ in RunID(flow.fixture.fresh("run-")) }
+        let ids = (1...2).map { _ in RunID(flow.fixture.uniqueName("run-")) }
         for (id, store) in zip(ids, [flow.fixture.store, flow.fixture.other]) {
             _ = try await store.applyFlowOrder(
                 .adopt(former.key.job, former.id, as: id, by: NodeName("n2"), session),
@@ -43,9 +45,9 @@ import Vocabulary
     {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let store = flow.fixture.store
-        let first = try #require(try await flow.tick("a").first)
+        let first = try #require(try await flow.claimScheduled("a").first)
         let heir = try await flow.fixture.session("n2")
-        _ = try await store.kill(flow.fixture.order(first.run))
+        _ = try await store.kill(flow.fixture.killOrder(first.run))
         if isClosed {
             try await store.closeSession(flow.session)
         } else {
@@ -64,16 +66,16 @@ import Vocabulary
             backEnd,
             ["a": Self.spec.with(["retries": 1]), "b": ["after": "a"]]
         )
-        var run = try #require(try await flow.tick("a").first)
+        var run = try #require(try await flow.claimScheduled("a").first)
         for (minute, state) in [(Int64(2), RunState.returned), (3, .lost)] {
             try await flow.end([run], as: state)
-            #expect(try await flow.tick("a", minute: minute) == [])
-            #expect(try await flow.due() == [])
+            #expect(try await flow.claimScheduled("a", minute: minute) == [])
+            #expect(try await flow.dueJobs() == [])
             run = try await adopt(flow, by: flow.session)
         }
         try await flow.end([run], as: .failed)
-        try await flow.end(flow.take())
-        #expect(try await flow.due() == ["b"])
+        try await flow.end(flow.claimDue())
+        #expect(try await flow.dueJobs() == ["b"])
         #expect(try await Set(flow.runs("a").map(\.values.pod?.name)).count == 2)
     }
 
@@ -81,7 +83,7 @@ import Vocabulary
     func `is taken over whatever happens to its job`(_ backEnd: BackEnd, fate: String) async throws
     {
         var flow = try await FlowFixture(backEnd, ["a": Self.spec])
-        let first = try await flow.tick("a")
+        let first = try await flow.claimScheduled("a")
         try await flow.put(["a": fate == "edited" ? [:] : Self.spec], paused: "a")
         if fate == "deleted" { _ = try await flow.fixture.delete("a") }
         try await flow.end(first, as: .returned)
@@ -96,19 +98,19 @@ import Vocabulary
             backEnd,
             ["a": Self.spec.with(["shards": 2]), "b": ["after": "a"]]
         )
-        try await flow.tick("a")
-        let parts = try await flow.take()
+        try await flow.claimScheduled("a")
+        let parts = try await flow.claimDue()
         try await flow.end(parts.prefix(1), as: .returned)
         try await flow.end([adopt(flow, by: flow.session)])
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
         try await flow.end(parts.suffix(1))
-        #expect(try await flow.due() == ["b"])
+        #expect(try await flow.dueJobs() == ["b"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `is lost once its Pod is gone`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec.with(["node_loss": "retry(1)"])])
-        let run = try #require(try await flow.tick("a").first)
+        let run = try #require(try await flow.claimScheduled("a").first)
         var end = Completion(
             run: run.run,
             fence: run.fence,
@@ -120,7 +122,7 @@ import Vocabulary
         end.hasNoPod = true
         _ = try await flow.fixture.store.finish(flow.session, completions: [end])
         #expect(try await unwatched(flow) == [])
-        #expect(try await flow.take().map(\.key.attempt) == [2])
+        #expect(try await flow.claimDue().map(\.key.attempt) == [2])
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
@@ -129,7 +131,7 @@ import Vocabulary
         isLeft: Bool
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec])
-        let run = try #require(try await flow.tick("a").first)
+        let run = try #require(try await flow.claimScheduled("a").first)
         if isLeft { try await flow.end([run], as: .returned) }
         _ = try await flow.fixture.store.applyFlowOrder(.abandon(run.key.job, run.run), posting: [])
         #expect(try await flow.fixture.other.run(run.run)?.state == .lost)
@@ -141,7 +143,7 @@ import Vocabulary
         isLeft: Bool
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": Self.spec])
-        let grant = try #require(try await flow.tick("a").first)
+        let grant = try #require(try await flow.claimScheduled("a").first)
         if isLeft { try await flow.end([grant], as: .returned) }
         _ = try await flow.fixture.store.acceptHistory()
         let run = try #require(try await flow.fixture.store.run(grant.run))

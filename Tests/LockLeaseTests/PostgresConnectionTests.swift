@@ -107,8 +107,8 @@ import Vocabulary
     }
 
     @Test func `no other client of the server or pooler finds a setting or a lock`() async throws {
-        let benches = try [PostgresFixture(), PostgresFixture()]
-        for fixture in benches {
+        let fixtures = try [PostgresFixture(), PostgresFixture()]
+        for fixture in fixtures {
             let job = try await fixture.put()
             let start = try await fixture.other.addManualStart(
                 job.key,
@@ -140,7 +140,7 @@ import Vocabulary
             )
         }
         #expect(
-            try await (benches[0].other.connectionBudget() == .pooled) == PostgresServer.isPooled
+            try await (fixtures[0].other.connectionBudget() == .pooled) == PostgresServer.isPooled
         )
     }
 }

@@ -59,6 +59,7 @@ struct PostgresFixture {
         return connection
     }
 
+    /// The deadline for a statement that a test sends itself.
     static var soon: Connection.Deadline { ContinuousClock.now.advanced(by: .deadline) }
 
     func put(
@@ -75,8 +76,8 @@ struct PostgresFixture {
         return try await other.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
 
-    /// The run of one second of `job`, from where its cursor stands.
-    func next(_ job: ObjectRecord) async throws -> ClaimItem {
+    /// A claim item for one run of `job`, a second after its cursor.
+    func nextItem(_ job: ObjectRecord) async throws -> ClaimItem {
         let at = try await other.cursors(of: [job.uid])[job.uid] ?? StoreFixture.start
         return item(job, from: at)
     }

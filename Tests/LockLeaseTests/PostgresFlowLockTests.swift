@@ -34,6 +34,7 @@ struct PostgresFlowLockTests {
         member = try postgres.connection()
     }
 
+    /// Has the member begin a transaction with `steps`, and leave it open.
     private func hold(_ steps: [Step]) throws {
         _ = try member.run([Step("BEGIN")] + steps, until: PostgresFixture.soon)
     }
@@ -43,6 +44,7 @@ struct PostgresFlowLockTests {
         return await postgres.other.flowLocks(of: [tenant])
     }
 
+    /// Waits until one other connection is blocked by the member.
     private func requireWaiter() async throws {
         let waiters = Step(
             """
@@ -67,7 +69,7 @@ struct PostgresFlowLockTests {
         try await meanwhile()
         _ = try member.run([Step("COMMIT")], until: PostgresFixture.soon)
         try await ended
-        #expect(try await flows.due() == ["b"])
+        #expect(try await flows.dueJobs() == ["b"])
     }
 
     @Test(arguments: [
@@ -80,7 +82,7 @@ struct PostgresFlowLockTests {
         let store = flows.fixture.store
         let head = try await store.eventHead()
         try hold([Step(statement)])
-        _ = try await flows.tick("a")
+        _ = try await flows.claimScheduled("a")
         #expect(try await store.events(after: head, limit: 10)?.count == visible)
         _ = try member.run([Step("ROLLBACK")], until: PostgresFixture.soon)
         #expect(try await store.events(after: head, limit: 10)?.count == 1)
@@ -88,14 +90,18 @@ struct PostgresFlowLockTests {
 
     @Test func `another tenant's commit blocks no chain`() async throws {
         try hold(await locks(of: "shop"))
-        try await flows.end(flows.tick("a"), by: flows.fixture.store, in: .flows(tenant: "default"))
-        #expect(try await flows.due() == ["b"])
+        try await flows.end(
+            flows.claimScheduled("a"),
+            by: flows.fixture.store,
+            in: .flows(tenant: "default")
+        )
+        #expect(try await flows.dueJobs() == ["b"])
     }
 
     @Test func `a chain that waits for its tenant blocks no plain job of its process`()
         async throws
     {
-        let grants = try await flows.tick("a")
+        let grants = try await flows.claimScheduled("a")
         try hold(await locks(of: "default"))
         try await endWaiting(grants, in: .flows(tenant: "default")) {
             let plain = try await flows.fixture.put("plain")
@@ -110,15 +116,16 @@ struct PostgresFlowLockTests {
     func `a completion in the wrong lane still takes its own tenant's lock`(
         _ lane: CommitLane
     ) async throws {
-        let grants = try await flows.tick("a")
+        let grants = try await flows.claimScheduled("a")
         try hold(await locks(of: "default"))
         try await endWaiting(grants, in: lane)
     }
 
     @Test func `a commit of a member of 0.2.0 blocks every chain`() async throws {
-        let grants = try await flows.tick("a")
+        let grants = try await flows.claimScheduled("a")
         _ = try await postgres.other.identify()
         try hold([
+            // That release takes this one lock for the flows of all tenants.
             Step("SELECT pg_advisory_xact_lock($1::int4, -3)", [await postgres.other.lockSpace])
         ])
         try await endWaiting(grants, in: .flows(tenant: "default"))
@@ -148,6 +155,7 @@ struct PostgresFlowLockTests {
 @Suite struct ThreadPoolTests {
     @Test func `calls are spread over no more threads than their width`() {
         let threads = ThreadPool<Int>(limit: 4)
+        // The closure would create a thread; `place` is the index of the thread that is chosen.
         let places = (0..<4).map { _ in threads.enter(for: "a", width: 2) { 0 }.place }
         #expect(places == [0, 1, 0, 1])
     }

@@ -25,7 +25,7 @@ import Vocabulary
         // As a stopped process would leave it: begun, locked, and then idle.
         let stopped = try fixture.connection()
         _ = try stopped.run([Step("BEGIN"), Step("UPDATE cursor SET turn=turn")], until: soon)
-        let items = [try await fixture.next(job)]
+        let items = [try await fixture.nextItem(job)]
         let error = await expectFailure(\.isUnavailable) {
             try await fixture.store.claim(session, id: RequestID("1"), items: items)
         }
@@ -63,7 +63,7 @@ import Vocabulary
             ],
             until: soon
         )
-        let items = [try await fixture.next(job)]
+        let items = [try await fixture.nextItem(job)]
         _ = try await fixture.other.claim(session, id: RequestID("1"), items: items)
         // No writer waits for it, and the later event is not delivered first.
         #expect(try await fixture.store.events(after: start, limit: 10) == [])
@@ -160,7 +160,7 @@ import Vocabulary
             ],
             until: soon
         )
-        let plain = try await fixture.next(job)
+        let plain = try await fixture.nextItem(job)
         let item = ClaimItem(
             job: plain.job,
             revision: plain.revision,
@@ -190,10 +190,10 @@ import Vocabulary
         )
         for round in 0..<2 {
             // The second time the store has job and session cached, and does not read first.
-            let item = try await fixture.next(job)
+            let item = try await fixture.nextItem(job)
             _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
         }
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let beat = try await fixture.other.sessions()[0].beat
         #expect(try await fixture.other.expire(session, observed: beat))
         await #expect(throws: StoreError.sessionLost) {
@@ -209,7 +209,7 @@ import Vocabulary
         fixture.clock.advance(by: .seconds(3_600))
         let mine = try await fixture.store.openSession(StoreFixture.node("a"), term: .seconds(10))
         let theirs = try await fixture.other.openSession(StoreFixture.node("b"), term: .seconds(10))
-        let first = try await fixture.next(job)
+        let first = try await fixture.nextItem(job)
         let won = try await fixture.store.claim(mine, id: RequestID("1"), items: [first])
         // Another process ends its run and starts the next one, so there is no room now.
         let grant = try won[0].grant()
@@ -222,7 +222,7 @@ import Vocabulary
             retryDelay: .zero
         )
         #expect(try await fixture.other.finish(mine, completions: [completion]).count == 1)
-        let second = try await fixture.next(job)
+        let second = try await fixture.nextItem(job)
         _ = try await fixture.other.claim(theirs, id: RequestID("2"), items: [second])
         #expect(
             try await fixture.store.claim(mine, id: RequestID("3"), items: [second])
@@ -232,7 +232,7 @@ import Vocabulary
                     )
                 ]
         )
-        let third = try await fixture.next(job)
+        let third = try await fixture.nextItem(job)
         let skipped = try await fixture.store.claim(mine, id: RequestID("4"), items: [third])
         #expect(skipped == [.won([])])
         let skips = try await fixture.other.skips(
@@ -253,7 +253,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let run = try won[0].grant()
         // A kill that has its lock and has not committed: the run still looks unharmed.
@@ -295,26 +295,27 @@ import Vocabulary
         )
         let connection = try fixture.connection()
         var turns: [Int64] = []
-        func note() throws {
+        func recordTurn() throws {
             let rows = try connection.run([Step("SELECT turn FROM cursor")], until: soon)
             turns.append(try #require(rows[0].first?.integer(0)))
         }
-        try note()
-        let item = try await fixture.next(job)
+        try recordTurn()
+        let item = try await fixture.nextItem(job)
         let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let run = try won[0].grant().run
-        try note()
+        try recordTurn()
         _ = try await fixture.store.addManualStart(job.key, id: RequestID("2"), author: "ann")
-        try note()
+        try recordTurn()
         let order = KillOrder(run: run, author: "ann", grace: nil, requestedAt: fixture.clock.now)
         _ = try await fixture.store.kill(order)
-        try note()
+        try recordTurn()
         try await fixture.store.closeSession(session)
-        try note()
+        try recordTurn()
         _ = try await fixture.put()
-        try note()
+        try recordTurn()
         _ = try await fixture.store.acceptHistory()
-        try note()
+        try recordTurn()
+        // Each of the six changes has raised it by one.
         #expect(turns == (0...6).map { $0 })
     }
 
@@ -338,7 +339,7 @@ import Vocabulary
         let jobs = try await stores[0].commit(edits, id: RequestID("jobs"), author: "ann").records
         clock.advance(by: .seconds(3_600))
         let instants = 40
-        let disturbing = Task {
+        let editsAndKills = Task {
             var number = 0
             while !Task.isCancelled {
                 number += 1
@@ -364,8 +365,8 @@ import Vocabulary
             }
             return try await group.reduce(into: []) { $0 += $1 }
         }
-        disturbing.cancel()
-        _ = await disturbing.result
+        editsAndKills.cancel()
+        _ = await editsAndKills.result
         #expect(grants.count == jobs.count * instants)
         #expect(Set(grants.map(\.key)).count == grants.count)
         for job in jobs {
@@ -373,6 +374,7 @@ import Vocabulary
                 .sorted { $0.key.scheduledTime < $1.key.scheduledTime }
             #expect(ours.map(\.fence.rawValue) == (1...Int64(instants)).map { $0 })
         }
+        // A run's id ends with the name of its node, such as `node-0`.
         let winners = Set(grants.map { $0.run.text.suffix(6) })
         #expect(winners.count > 1, "only \(winners) ever won, so nothing raced")
     }

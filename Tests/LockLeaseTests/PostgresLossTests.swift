@@ -7,6 +7,8 @@ import Vocabulary
 
 /// Connections that break, most of all between a COMMIT and its answer.
 ///
+/// The proxy recognises the answer to a commit by the text `UPDATE 1`.
+///
 /// Mutations that these tests were seen to catch: an unknown outcome treated as a failure, or
 /// resolved by a read or under a new request id; a connection reused before the server was
 /// identified; a transaction that continues on another connection than it began on.
@@ -21,7 +23,7 @@ import Vocabulary
             term: .seconds(10)
         )
         for round in 0..<10 {
-            let items = [try await fixture.next(job)]
+            let items = [try await fixture.nextItem(job)]
             let id = RequestID("claim-\(round)")
             fixture.proxy.loseAnswers(with: "UPDATE 1")
             await expectFailure(\.isUnknown) {
@@ -36,7 +38,8 @@ import Vocabulary
             let before = try await fixture.other.identify().writes
             let outcomes = try await fixture.store.claim(session, id: id, items: items)
             #expect(outcomes[0].grants.map(\.fence) == [FencingToken(Int64(round + 1))])
-            // It changed nothing but that it was written: that is what a standby has to confirm.
+            // The repetition counts as no write. It only raises `touched`, so that there is a
+            // commit which a standby has to confirm.
             #expect(try await fixture.other.identify().writes == before)
         }
         #expect(try await fixture.other.runs(RunFilter()).count == 10)
@@ -58,10 +61,10 @@ import Vocabulary
         )
         // The second claim of a job takes one round trip, so that what is lost is the COMMIT.
         for round in 0..<2 {
-            let item = try await fixture.next(job)
+            let item = try await fixture.nextItem(job)
             _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
         }
-        let items = [try await fixture.next(job)]
+        let items = [try await fixture.nextItem(job)]
         fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnknown) {
             try await fixture.store.claim(session, id: RequestID("lost"), items: items)
@@ -82,7 +85,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        let items = [try await fixture.next(job)]
+        let items = [try await fixture.nextItem(job)]
         fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnavailable) {
             try await fixture.store.claim(session, id: RequestID("lost"), items: items)
@@ -103,7 +106,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let won = try await fixture.store.claim(session, id: RequestID("1"), items: [item])
         let grant = try won[0].grant()
         let completion = Completion(
@@ -114,12 +117,12 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
-        let finished = try await fixture.again {
+        let finished = try await fixture.resendingAfterLostAnswer {
             try await $0.finish(session, completions: [completion])
         }
         #expect(finished == [.recorded(retry: PendingStartID(1))])
         #expect(try await fixture.other.pendingStarts(of: job.uid).count == 1)
-        let start = try await fixture.again {
+        let start = try await fixture.resendingAfterLostAnswer {
             try await $0.addManualStart(job.key, id: RequestID("2"), author: "ann")
         }
         #expect(start.id == PendingStartID(2))
@@ -130,7 +133,7 @@ import Vocabulary
             grace: nil,
             requestedAt: fixture.clock.now
         )
-        _ = try await fixture.again { try await $0.kill(order) }
+        _ = try await fixture.resendingAfterLostAnswer { try await $0.kill(order) }
         #expect(try await fixture.other.pendingStarts(of: job.uid).map(\.id) == [start.id])
         let edit = ObjectEdit(
             key: StoreFixture.key("other"),
@@ -138,7 +141,7 @@ import Vocabulary
             uid: UID("u"),
             change: .put(body: [1], policy: StoreFixture.policy())
         )
-        let batch = try await fixture.again {
+        let batch = try await fixture.resendingAfterLostAnswer {
             try await $0.commit([edit], id: RequestID("3"), author: "ann")
         }
         #expect(try await fixture.other.pulse().head == batch.position)
@@ -159,6 +162,7 @@ import Vocabulary
         await expectFailure(\.isUnavailable) { try await fixture.store.sessions() }
         await expectFailure(\.isUnavailable) { try await fixture.store.pulse() }
         _ = try await fixture.store.identify()
+        // The renewal whose answer was lost was the second heartbeat.
         #expect(try await fixture.store.renew(session).beat == Beat(3))
     }
 
@@ -174,7 +178,7 @@ import Vocabulary
         var random = SeededGenerator(seed: .random(in: 0...UInt64.max))
         var won = 0
         for round in 0..<60 {
-            let items = [try await fixture.next(jobs[0]), try await fixture.next(jobs[1])]
+            let items = [try await fixture.nextItem(jobs[0]), try await fixture.nextItem(jobs[1])]
             let id = RequestID("claim-\(round)")
             switch Int.random(in: 0..<4, using: &random) {
             case 0: fixture.proxy.loseAnswers(with: "UPDATE 1")
@@ -192,6 +196,7 @@ import Vocabulary
             }
             won += outcomes?.flatMap(\.grants).count ?? 0
         }
+        // Each of the 60 rounds wins one run of each of the two jobs.
         #expect(won == 120)
         var filter = RunFilter()
         filter.limit = 1_000
@@ -207,7 +212,7 @@ import Vocabulary
 
 extension PostgresFixture {
     /// Makes a call whose answer is lost, and then the same call again.
-    fileprivate func again<Answer>(
+    fileprivate func resendingAfterLostAnswer<Answer>(
         _ call: (PostgresLeaseStore) async throws -> Answer
     ) async throws -> Answer {
         proxy.loseAnswers(with: "UPDATE 1")

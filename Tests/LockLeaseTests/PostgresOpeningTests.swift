@@ -111,7 +111,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let outcomes = try await fixture.other.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.count == 1)
         #expect(try await fixture.other.prune(StoreRetention()) == 0)

@@ -9,6 +9,9 @@ import Vocabulary
 @testable import PostgresStore
 
 @Suite(.tags(.integration)) struct PostgresPartitionTests {
+    /// Makes the first schema, with 2,500 runs (ids 1000 to 3499) of three jobs, and one skip.
+    ///
+    /// Runs with odd ids are lost.
     private func fillPartitions(of fixture: PostgresFixture, by admin: Connection) async throws {
         try admin.execute(
             """
@@ -45,6 +48,8 @@ import Vocabulary
         var filter = RunFilter()
         filter.limit = 10_000
         let runs = try await fixture.store.runs(filter)
+        // What another client does, and how many partitions are left once upkeep has done what it
+        // can.
         let stages: [(sql: String, partitions: Int64)] = [
             ("BEGIN; LOCK closed_run IN ACCESS SHARE MODE", 3),
             ("COMMIT; \(HistoryTables.conversion); COMMIT; BEGIN; TABLE closed_run_1", 1),
@@ -62,6 +67,7 @@ import Vocabulary
             }
             #expect(try await fixture.store.runs(filter) == runs && runs.count == 2_500)
             #expect(
+                // The newest runs of the three jobs are 3497 to 3499.
                 try await fixture.store.lastFailures(in: "default").map(\.id.text) == [
                     "3499", "3497",
                 ]

@@ -110,7 +110,7 @@ import Vocabulary
         try await copy("\(place)/data", to: "\(place)/yesterday")
         try await PostgresServer.start(in: folder)
         await eventually("it is back") { (try? await store.identify()) != nil }
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let first = try await store.claim(session, id: RequestID("1"), items: [item])
         #expect(first[0].grants.count == 1)
         _ = try await store.renew(session)
@@ -141,7 +141,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        let item = try await fixture.next(job)
+        let item = try await fixture.nextItem(job)
         let admin = try PostgresFixture.connection(to: url)
         func set(_ names: String) throws {
             let sql = "ALTER SYSTEM SET synchronous_standby_names = '\(names)'"

@@ -77,18 +77,20 @@ struct PostgresTimerBatchTests {
     /// Executes `orders` as if all had arrived while their thread was busy.
     private func execute(_ orders: [TimerOrder]) async -> [Outcome] {
         guard !orders.isEmpty else { return [] }
+        // An order that could not share the transaction has no outcome yet, and is sent again.
         let first = await server.store.execute(sharing: orders)
         var later = await execute(zip(orders, first).filter { $1 == nil }.map(\.0))
         return first.map { $0 ?? later.removeFirst() }
     }
 
-    /// How many transactions have left the timers in `state` as they are.
+    /// How many different transactions last wrote the timers that are in `state`.
     private func commits(of state: TimerState) throws -> Int64? {
         let sql = "SELECT count(DISTINCT xmin::text) FROM timer WHERE state=\(state.code)"
         return try server.connection().run([.once(sql)], until: PostgresFixture.soon)[0].first?
             .integer(0)
     }
 
+    /// How many timers of the jobs `a`, `b` and `c` are in `state`.
     private func counts(_ state: TimerState) async throws -> [Int] {
         let summary = try await server.other.timerSummary()
         return names.map { summary.jobs[UID("uid-\($0)")]?.counts[state] ?? 0 }
@@ -146,6 +148,7 @@ struct PostgresTimerBatchTests {
         try await server.other.post([quota.write(for: "default")])
         for name in names { try await set([0, 0, 0, 0], of: name) }
         let claimed = await execute(try names.map { try claim($0) })
+        // Both quotas allow six timers, since timers leave a quarter of `running` to other runs.
         #expect(try claimed.map { try $0.get().grants.count } == [4, 2, 0])
     }
 

@@ -55,6 +55,7 @@ struct PostgresTimerUpdateTests {
         let error = #expect(throws: PostgresError.self) {
             try connection.run([update], until: PostgresFixture.soon)
         }
+        // The statement divides by zero on purpose, to fail when it has not found all rows.
         #expect(error?.code == .divisionByZero)
         // An update would have moved the row.
         #expect(try location() == before)

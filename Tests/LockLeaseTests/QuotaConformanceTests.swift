@@ -13,14 +13,14 @@ import Vocabulary
             try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
         )
         try await fixture.other.post([RunQuota(running: 0, starts: 0).write(for: "another")])
-        let first = try await fixture.run(session, job)
+        let first = try await fixture.claimRun(session, job)
         try await fixture.other.post([RunQuota(running: 1, starts: nil).write(for: "default")])
         fixture.advance(to: 120)
         #expect(
             try await fixture.claim(session, fixture.item(job, from: 60, runs: [120])) == .overQuota
         )
         try await fixture.finish(session, first)
-        _ = try await fixture.run(session, job, from: 60, at: 120)
+        _ = try await fixture.claimRun(session, job, from: 60, at: 120)
         let start = try await fixture.store.addManualStart(
             job.key,
             id: fixture.request(),
@@ -38,14 +38,15 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (session, job) = (try await fixture.session(), try await fixture.put())
         try await fixture.other.post([RunQuota(running: nil, starts: 1).write(for: "default")])
-        try await fixture.finish(session, try await fixture.run(session, job, at: 59))
+        try await fixture.finish(session, try await fixture.claimRun(session, job, at: 59))
+        // One second less than an hour after the first start.
         fixture.advance(to: 3_658)
         #expect(
             try await fixture.claim(session, fixture.item(job, from: 59, runs: [3_658]))
                 == .overQuota
         )
         #expect(try await fixture.store.starts(of: "default", at: fixture.clock.now) == 1)
-        _ = try await fixture.run(session, job, from: 59, at: 3_660)
+        _ = try await fixture.claimRun(session, job, from: 59, at: 3_660)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -59,6 +60,8 @@ import Vocabulary
             items.append(fixture.item(try await fixture.put("j\(number)"), runs: [60]))
         }
         fixture.advance(to: 60)
+        // Each round raises the quota by five, and two nodes claim four jobs each: three are
+        // refused.
         for round in 0..<4 {
             try await fixture.other.post([
                 RunQuota(running: 5 * (round + 1), starts: nil).write(for: "default")

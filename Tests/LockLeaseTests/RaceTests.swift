@@ -17,6 +17,7 @@ import Vocabulary
         let stores = try (0..<4).map { _ in try SQLiteLeaseStore(path: path, settings: settings) }
         let jobs = try await makeJobs(6, in: stores[0])
         clock.advance(by: .seconds(3_600))
+        // Each job has this many scheduled times, a second apart.
         let instants = 50
         let grants = try await withThrowingTaskGroup(of: [Grant].self) { group in
             for (index, store) in stores.enumerated() {

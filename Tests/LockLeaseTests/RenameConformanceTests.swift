@@ -20,9 +20,9 @@ import Vocabulary
         let session = try await fixture.session()
         let old = try await fixture.put("old", policy: policy)
         let namesake = try await fixture.put("new", policy: policy)
-        _ = try await fixture.run(session, namesake, at: 10)
-        let theirs = try await fixture.run(session, namesake, from: 10, at: 20)
-        let open = try await fixture.run(session, old, at: 60)
+        _ = try await fixture.claimRun(session, namesake, at: 10)
+        let theirs = try await fixture.claimRun(session, namesake, from: 10, at: 20)
+        let open = try await fixture.claimRun(session, old, at: 60)
         let start = try await fixture.store.addManualStart(
             old.key,
             id: fixture.request(),
@@ -49,7 +49,7 @@ import Vocabulary
         for stale in [fixture.item(old, from: 60, runs: [120]), fixture.item(new, runs: [60])] {
             #expect(try await fixture.claim(session, stale).grants.isEmpty)
         }
-        let next = try await fixture.run(session, new, from: 60, at: 120)
+        let next = try await fixture.claimRun(session, new, from: 60, at: 120)
         #expect(next.fence > theirs.fence)
         #expect(try await fixture.store.run(next.run)?.name == new.key)
         #expect(try await fixture.finish(session, open) == .recorded(retry: nil))
@@ -57,6 +57,6 @@ import Vocabulary
 
         let heir = try await fixture.put("old", expecting: .absent)
         #expect(heir.uid != old.uid)
-        #expect(try await fixture.run(session, heir, from: 120, at: 180).fence > open.fence)
+        #expect(try await fixture.claimRun(session, heir, from: 120, at: 180).fence > open.fence)
     }
 }

@@ -11,6 +11,8 @@ import Vocabulary
     }
 
     @Test func `frees only the skipped ones, at 10 seconds with the cursor at 100`() {
+        // In seconds: the ranges that were skipped, those that were backfilled since, where the
+        // cursor goes back to, and the ranges that stay decided.
         let table:
             [(
                 unrun: [ClosedRange<Int64>], taken: [ClosedRange<Int64>], start: Int64,

@@ -4,7 +4,7 @@ import Vocabulary
 
 /// What a backup's objects, runs and skips become, the same in every back end.
 @Suite struct `A store that is restored from a backup` {
-    let mark = BackupIdentity(
+    let backup = BackupIdentity(
         id: "b1",
         createdAt: StoreFixture.at(130),
         revision: Revision(epoch: 3, sequence: 7)
@@ -24,10 +24,10 @@ import Vocabulary
         let session = try await old.session()
         _ = try await old.put()
         job = try await old.put(body: "[]")
-        let first = try await old.run(session, job)
-        _ = try await old.store.kill(old.order(first.run))
+        let first = try await old.claimRun(session, job)
+        _ = try await old.store.kill(old.killOrder(first.run))
         try await old.finish(session, first, as: .killed)
-        _ = try await old.run(session, job, from: 60, at: 120)
+        _ = try await old.claimRun(session, job, from: 60, at: 120)
         runs = try await old.store.runs(RunFilter())
     }
 
@@ -47,7 +47,7 @@ import Vocabulary
         into fixture: StoreFixture
     ) async throws -> ObjectRecord {
         let edit = SavedObject(record, cursor: StoreFixture.at(120))
-            .edit(from: mark, policy: StoreFixture.policy(nodeLoss: .retry(limit: 3)))
+            .edit(from: backup, policy: StoreFixture.policy(nodeLoss: .retry(limit: 3)))
         return try await fixture.store.commit([edit], id: fixture.request(), author: "li").records[
             0
         ]
@@ -77,7 +77,7 @@ import Vocabulary
     func `reopens no scheduled time when its clock is behind`(_ backEnd: BackEnd) async throws {
         let fixture = try fixture(backEnd, at: 10)
         try await restore(job, into: fixture)
-        #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: mark.createdAt])
+        #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: backup.createdAt])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -101,7 +101,7 @@ import Vocabulary
         #expect(found.first?.state == .lost && found.first?.finishedAt == StoreFixture.at(600))
         #expect(try await fixture.skips(job).first == skip)
         #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: StoreFixture.at(600)])
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.store.events(after: head, limit: 10) == [])
     }
 
@@ -144,10 +144,12 @@ import Vocabulary
         var fences: [Int64] = []
         for seconds in [Int64(600), 6_000] {
             let fixture = try fixture(backEnd, at: seconds)
-            let identity = try await fixture.store.acceptHistory(beyond: mark.lastEpoch)
+            let identity = try await fixture.store.acceptHistory(beyond: backup.lastEpoch)
+            // The backup is of epoch 3, and nine more are left free in case the old cluster goes
+            // on.
             #expect(identity.head.revision.epoch == 13)
             let job = try await restore(job, into: fixture)
-            let grant = try await fixture.run(
+            let grant = try await fixture.claimRun(
                 fixture.session(),
                 job,
                 from: seconds,
@@ -155,6 +157,7 @@ import Vocabulary
             )
             fences.append(grant.fence.rawValue)
         }
+        // The numbers of an epoch begin at a million millions times the epoch.
         #expect(fences[0] > 13_000_000_000_000 && fences[1] > fences[0] + 1_000_000)
     }
 

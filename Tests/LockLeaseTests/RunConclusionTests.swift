@@ -9,9 +9,11 @@ import Vocabulary
         let report: RunState
         var reason: Reason?
         let spec: Value
+        /// The state that the store records, if it is not the reported one.
         var recorded: RunState?
         let isRepeated: Bool
 
+        var expectedState: RunState { recorded ?? report }
         var testDescription: String { "\(report) (\(reason?.text ?? "")) under \(spec)" }
     }
 
@@ -61,15 +63,15 @@ import Vocabulary
         )
         var ends: [Completion] = []
         for (name, row) in zip(names, Self.rows) {
-            ends += try await flow.tick(name).map { completion(row, of: $0) }
+            ends += try await flow.claimScheduled(name).map { completion(row, of: $0) }
         }
         if isLate { try await flow.fixture.store.closeSession(flow.session) }
         // Twice, as after an answer that was lost.
         for _ in 1...2 { _ = try await flow.fixture.store.finish(flow.session, completions: ends) }
-        let due = try await flow.due()
+        let due = try await flow.dueJobs()
         let failing = try await flow.fixture.other.lastFailures(in: "default").map(\.name.name)
         for (name, row) in zip(names, Self.rows) {
-            let state = row.recorded ?? row.report
+            let state = row.expectedState
             #expect(try await flow.runs(name).map(\.state) == [state], "\(row.testDescription)")
             #expect(due.count { $0 == name } == (row.isRepeated ? 1 : 0), "\(row.testDescription)")
             #expect(
@@ -94,19 +96,19 @@ import Vocabulary
             try await timers.edit(row.spec)
             try await timers.set(key)
             let grant = try #require(
-                try await timers.take().first { $0.cause.timer == TimerKey(key) }
+                try await timers.claimDue().first { $0.cause.timer == TimerKey(key) }
             )
             let attempt = try #require(try await timers.timer(key).run)
             let loss = Completion(losing: attempt, because: Reasons.endings.nodeLost(attempt.node))
-            for end in (isLate ? [loss] : []) + [
-                completion(row, of: grant), completion(row, of: grant),
-            ] {
+            // The report comes twice, as after an answer that was lost.
+            let report = completion(row, of: grant)
+            for end in (isLate ? [loss] : []) + [report, report] {
                 _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey(key))]))
             }
             let timer = try await timers.timer(key)
-            let wanted: TimerState =
-                row.isRepeated ? .waiting : row.report == .succeeded ? .done : .failed
-            #expect(timer.run?.state == row.recorded ?? row.report, "\(row.testDescription)")
+            let finalState: TimerState = row.report == .succeeded ? .done : .failed
+            let wanted = row.isRepeated ? .waiting : finalState
+            #expect(timer.run?.state == row.expectedState, "\(row.testDescription)")
             #expect(timer.state == wanted, "\(row.testDescription)")
             _ = try await timers.change(.cancel, key)
         }
@@ -124,29 +126,32 @@ import Vocabulary
         let spec = modified(JobSpec(task: .shell(ShellTask(command: "true")))) {
             $0.misfire = .skip
         }
-        flow.snapshot.lateStartLimit = LateStartLimit(spec)
-        try await flow.end(flow.tick("a"), as: .returned)
-        try await flow.end(flow.take(), as: .returned)
-        try await flow.end(flow.tick("begun"), as: .lost)
+        flow.claimContext.lateStartLimit = LateStartLimit(spec)
+        try await flow.end(flow.claimScheduled("a"), as: .returned)
+        try await flow.end(flow.claimDue(), as: .returned)
+        try await flow.end(flow.claimScheduled("begun"), as: .lost)
+        // The run was due at 60 s, and its start deadline is a minute.
         flow.fixture.advance(to: isTooLate ? 120 : 119)
-        #expect(try await flow.take("begun").count == 1)
-        #expect(try await flow.take("a").count == (isTooLate ? 0 : 1))
+        #expect(try await flow.claimDue("begun").count == 1)
+        #expect(try await flow.claimDue("a").count == (isTooLate ? 0 : 1))
         #expect(try await flow.skips("a") == (isTooLate ? [.misfire] : []))
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
         try await flow.backfill("a", [60])
-        #expect(try await flow.fixture.due().map(\.cause.isBackfill) == (isTooLate ? [true] : []))
+        #expect(
+            try await flow.fixture.dueStarts().map(\.cause.isBackfill) == (isTooLate ? [true] : [])
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
     func `is a skip at once under store_loss: skip`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["store_loss": "skip"]])
         let row = Row(report: .returned, spec: [:], isRepeated: false)
-        let ends = try await flow.tick("a").map { grant in
+        let ends = try await flow.claimScheduled("a").map { grant in
             modified(completion(row, of: grant)) { $0.isSkippedIfUnstarted = true }
         }
         _ = try await flow.fixture.store.finish(flow.session, completions: ends)
         #expect(try await flow.skips("a") == [.store])
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -154,9 +159,9 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": Self.repeats])
-        let grants = try await flow.tick("a")
+        let grants = try await flow.claimScheduled("a")
         try await flow.fixture.store.closeSession(flow.session)
-        let waiting = try #require(try await flow.fixture.due().first)
+        let waiting = try #require(try await flow.fixture.dueStarts().first)
         _ = try await flow.fixture.store.cancel(waiting.id, of: waiting.key.job, by: "ann")
         #expect(try await flow.runs("a").first?.reason.hasSuffix("cancelled by ann") == true)
         try await flow.end(grants)

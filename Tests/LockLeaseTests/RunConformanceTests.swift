@@ -10,7 +10,7 @@ import Vocabulary
             try await fixture.store.recentRuns(of: [job.uid], count: 1).runs[job.uid]?.map(\.state)
         }
         #expect(try await states() == nil)
-        _ = try await fixture.run(session, job)
+        _ = try await fixture.claimRun(session, job)
         #expect(try await states() == [.open])
         try await fixture.other.closeSession(session)
         #expect(try await states() == [.lost])
@@ -22,7 +22,7 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        let grant = try await fixture.run(
+        let grant = try await fixture.claimRun(
             session,
             fixture.put(policy: StoreFixture.policy(retries: 1))
         )
@@ -35,14 +35,14 @@ import Vocabulary
         #expect(
             run.state == .failed && run.exit == .code(1) && run.finishedAt == StoreFixture.at(62)
         )
-        #expect(try await fixture.due().count == 1)
+        #expect(try await fixture.dueStarts().count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
     func `is finished under its own fence only`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        let grant = try await fixture.run(session, fixture.put())
+        let grant = try await fixture.claimRun(session, fixture.put())
         #expect(try await fixture.finish(session, grant, fence: FencingToken(7)) == .stale(.open))
         let stranger = Grant(
             run: RunID("run-nobody"),
@@ -62,14 +62,14 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(retries: 2))
-        var grant = try await fixture.run(session, job)
+        var grant = try await fixture.claimRun(session, job)
         for state in [RunState.failed, .timedOut] {
             try await fixture.finish(session, grant, as: state, retryDelay: .seconds(7))
-            #expect(try await fixture.due().isEmpty)
+            #expect(try await fixture.dueStarts().isEmpty)
             let next = try #require(await fixture.store.startOutlook(perJob: 1).next)
             #expect(next == fixture.clock.now.advanced(by: .seconds(7)))
             fixture.clock.advance(by: .seconds(7))
-            let retry = try #require(await fixture.due().first)
+            let retry = try #require(await fixture.dueStarts().first)
             #expect(retry.cause == .retry(of: grant.run))
             #expect(retry.key.attempt == grant.key.attempt + 1)
             #expect(retry.key.scheduledTime == StoreFixture.at(60))
@@ -84,9 +84,9 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 5))
-        let good = try await fixture.run(session, job)
+        let good = try await fixture.claimRun(session, job)
         #expect(try await fixture.finish(session, good) == .recorded(retry: nil))
-        let killed = try await fixture.run(session, job, from: 60, at: 120)
+        let killed = try await fixture.claimRun(session, job, from: 60, at: 120)
         #expect(try await fixture.finish(session, killed, as: .killed) == .recorded(retry: nil))
     }
 
@@ -94,7 +94,7 @@ import Vocabulary
     func `of a deleted job is not retried`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        let grant = try await fixture.run(
+        let grant = try await fixture.claimRun(
             session,
             fixture.put(policy: StoreFixture.policy(retries: 5))
         )
@@ -108,21 +108,21 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let (session, stranger) = (try await fixture.session("a"), try await fixture.session("b"))
-        let grant = try await fixture.run(session, fixture.put())
-        let order = fixture.order(grant.run)
+        let grant = try await fixture.claimRun(session, fixture.put())
+        let order = fixture.killOrder(grant.run)
         let pulse = try await fixture.store.pulse().kills
         #expect(try await fixture.store.kill(order)?.kill == order)
         #expect(try await fixture.store.pulse().kills == pulse + 1)
         // A second order changes nothing.
         fixture.clock.advance(by: .seconds(1))
-        #expect(try await fixture.store.kill(fixture.order(grant.run))?.kill == order)
+        #expect(try await fixture.store.kill(fixture.killOrder(grant.run))?.kill == order)
         #expect(try await fixture.store.pulse().kills == pulse + 1)
         #expect(try await fixture.store.renew(session).kills == [order])
         #expect(try await fixture.store.renew(session).kills == [order])
         #expect(try await fixture.store.renew(stranger).kills.isEmpty)
         try await fixture.finish(session, grant, as: .killed)
         #expect(try await fixture.store.renew(session).kills.isEmpty)
-        #expect(try await fixture.store.kill(fixture.order(RunID("run-nobody"))) == nil)
+        #expect(try await fixture.store.kill(fixture.killOrder(RunID("run-nobody"))) == nil)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -132,14 +132,14 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), retries: 5))
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         try await fixture.finish(session, grant, as: .failed)
-        let other = try await fixture.run(session, job, from: 60, at: 120)
+        let other = try await fixture.claimRun(session, job, from: 60, at: 120)
         try await fixture.finish(session, other, as: .failed)
-        #expect(try await fixture.due().count == 2)
-        let record = try #require(await fixture.store.kill(fixture.order(grant.run)))
+        #expect(try await fixture.dueStarts().count == 2)
+        let record = try #require(await fixture.store.kill(fixture.killOrder(grant.run)))
         #expect(record.state == .failed && record.kill == nil)
-        #expect(try await fixture.due().map(\.cause) == [.retry(of: other.run)])
+        #expect(try await fixture.dueStarts().map(\.cause) == [.retry(of: other.run)])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -149,11 +149,11 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (dead, taker) = (try await fixture.session("a"), try await fixture.session("b"))
         let job = try await fixture.put(policy: StoreFixture.policy(nodeLoss: .retry(limit: 5)))
-        let grant = try await fixture.run(dead, job)
-        _ = try await fixture.store.kill(fixture.order(grant.run))
+        let grant = try await fixture.claimRun(dead, job)
+        _ = try await fixture.store.kill(fixture.killOrder(grant.run))
         try await fixture.expire(dead)
         #expect(try await fixture.store.takeOver(dead, by: taker, limit: 10).count == 1)
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -164,7 +164,7 @@ import Vocabulary
         var grants: [Grant] = []
         for minute: Int64 in 1...5 {
             grants.append(
-                try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+                try await fixture.claimRun(session, job, from: minute * 60 - 60, at: minute * 60)
             )
         }
         try await fixture.finish(session, grants[1], as: .failed)
@@ -199,7 +199,7 @@ import Vocabulary
         var grants: [Grant] = []
         for minute: Int64 in 1...5 {
             grants.append(
-                try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+                try await fixture.claimRun(session, job, from: minute * 60 - 60, at: minute * 60)
             )
         }
         for grant in grants.dropFirst() { try await fixture.finish(session, grant) }
@@ -223,7 +223,12 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil), keep: 2))
         var ids: [RunID] = []
         for minute: Int64 in 1...6 {
-            let grant = try await fixture.run(session, job, from: minute * 60 - 60, at: minute * 60)
+            let grant = try await fixture.claimRun(
+                session,
+                job,
+                from: minute * 60 - 60,
+                at: minute * 60
+            )
             ids.append(grant.run)
             try await fixture.finish(session, grant, as: minute <= 3 ? .failed : .succeeded)
         }
@@ -249,7 +254,7 @@ import Vocabulary
         let new = try await fixture.put()
         let day: Int64 = 86_400
         let from = 180 + 8 * day
-        let next = try await fixture.run(session, new, from: from, at: from + 60)
+        let next = try await fixture.claimRun(session, new, from: from, at: from + 60)
         #expect(next.fence > grants[2].fence)
     }
 }

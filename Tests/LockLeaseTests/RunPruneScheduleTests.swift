@@ -7,21 +7,24 @@ import Vocabulary
 @testable import SQLiteStore
 
 @Suite struct RunUpkeepTests {
+    /// The next jobs in rotation, as a store would read them.
     private func slice(after last: String?, of jobs: [String]) -> [String] {
-        Array(jobs.filter { $0 > last ?? "" }.prefix(RunPruneSchedule.slice))
+        let previous = last ?? ""
+        return Array(jobs.filter { $0 > previous }.prefix(RunPruneSchedule.slice))
     }
 
     @Test func `all jobs are pruned in turn, and those that ran are pruned every round`() {
+        // Three slices of 2,000 cover these; five digits make their names sort by number.
         let jobs = (0..<5_000).map { "job-\($0 + 10_000)" }
         var upkeep = RunPruneSchedule()
         var seen: Set<String> = []
         for turn in 0..<3 {
-            let steps = upkeep.advance(
+            let batches = upkeep.advance(
                 over: slice(after: upkeep.last, of: jobs),
                 active: ["job-14999"]
             )
-            #expect(steps.allSatisfy { $0.count <= RunPruneSchedule.batchSize && !$0.isEmpty })
-            let all = steps.flatMap(\.self)
+            #expect(batches.allSatisfy { $0.count <= RunPruneSchedule.batchSize && !$0.isEmpty })
+            let all = batches.flatMap(\.self)
             #expect(Set(all).count == all.count && all.contains("job-14999"), "turn \(turn)")
             seen.formUnion(all)
         }
@@ -31,24 +34,28 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `a long history is pruned across pages`(_ backEnd: BackEnd) async throws {
-        let (fixture, job) = try await past(
-            of: 2 * RunPruneSchedule.pageSize + 100,
-            keeping: 600,
-            in: backEnd
-        )
+        let (count, kept) = (2 * RunPruneSchedule.pageSize + 100, 600)
+        let (fixture, job) = try await jobWithRuns(count: count, keeping: kept, in: backEnd)
         _ = try await fixture.store.prune(StoreRetention())
-        #expect(try await seconds(of: job, in: fixture) == Array((501...1_100).reversed()))
+        #expect(
+            try await secondsOfRuns(of: job, in: fixture)
+                == Array((count - kept + 1...count).reversed())
+        )
     }
 
     @Test func `other calls proceed while a long history is pruned`() async throws {
-        let (fixture, job) = try await past(
-            of: 12 * RunPruneSchedule.pageSize,
+        let (fixture, job) = try await jobWithRuns(
+            count: 12 * RunPruneSchedule.pageSize,
             keeping: 1,
             in: .sqlite
         )
         async let pruned = fixture.store.prune(StoreRetention())
+        // Reads the history again and again until one run is left, and notes each length that it
+        // sees.
         var counts: Set<Int> = []
-        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: fixture).count) }
+        while !counts.contains(1) {
+            counts.insert(try await secondsOfRuns(of: job, in: fixture).count)
+        }
         #expect(try await pruned == 12 * RunPruneSchedule.pageSize - 1)
         #expect(counts.count > 2, "it was seen only before and after")
     }
@@ -66,8 +73,8 @@ import Vocabulary
     }
 
     /// A job that has run in each of `count` seconds.
-    private func past(
-        of count: Int,
+    private func jobWithRuns(
+        count: Int,
         keeping keep: Int,
         in backEnd: BackEnd
     ) async throws -> (StoreFixture, UID) {
@@ -75,7 +82,7 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(keep: keep))
         let runs = (1...count).map { second in
             var run = RunRecord(
-                id: RunID(fixture.fresh("run-")),
+                id: RunID(fixture.uniqueName("run-")),
                 key: RunKey(job: job.uid, scheduledTime: StoreFixture.at(Int64(second))),
                 name: job.key,
                 cause: .schedule,
@@ -93,7 +100,8 @@ import Vocabulary
         return (fixture, job.uid)
     }
 
-    private func seconds(of job: UID, in fixture: StoreFixture) async throws -> [Int] {
+    /// The scheduled times of the job's runs in seconds from the start, newest first.
+    private func secondsOfRuns(of job: UID, in fixture: StoreFixture) async throws -> [Int] {
         var filter = RunFilter()
         (filter.job, filter.limit) = (job, 10_000)
         return try await fixture.store.runs(filter).map {
@@ -101,10 +109,10 @@ import Vocabulary
         }
     }
 
-    @Test func `runs count as new since the last check`() {
+    @Test func `runs count as new since the last pass, and for the first pass since an hour ago`() {
         var upkeep = RunPruneSchedule()
         let start = Instant(unixSeconds: 1_000_000)
-        #expect(upkeep.begin(at: start) == Instant(unixSeconds: 996_400))
+        #expect(upkeep.begin(at: start) == start.advanced(by: .seconds(-3_600)))
         #expect(upkeep.begin(at: start.advanced(by: .seconds(60))) == start)
     }
 }

@@ -42,7 +42,7 @@ import Vocabulary
         let (job, session) = (try await fixture.put(), try await fixture.session())
         let before = try await fixture.store.identify().writes
         #expect(try await fixture.store.renew(session).writes == before + 1)
-        _ = try await fixture.run(session, job)
+        _ = try await fixture.claimRun(session, job)
         #expect(try await fixture.store.identify().writes == before + 2)
         #expect(try await fixture.store.renew(session).writes == before + 3)
     }
@@ -79,6 +79,8 @@ import Vocabulary
             )
             _ = try await store.commit([edit], id: RequestID("\(round)"), author: "ann")
             let kept = try count()[0]
+            // One request a second is kept for 160 s, both ends included. Old ones are removed only
+            // now and then, so a few more may be there.
             #expect(min(round, 161) <= kept && kept <= 172, "\(kept) after \(round)")
         }
     }
@@ -162,6 +164,7 @@ import Vocabulary
         let found = try Connection(path: path).query("\(sql) FROM pragma_user_version") {
             [$0.integer(0), $0.integer(1)]
         }
+        // The schema has version 3, and the index is there again.
         #expect(found == [[3, 1]])
     }
 

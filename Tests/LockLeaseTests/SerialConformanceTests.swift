@@ -2,7 +2,9 @@ import LockLease
 import Testing
 import Vocabulary
 
-/// Guards against a step that reads what the next instant has written.
+/// Guards against a step that reads what the next scheduled time has written.
+///
+/// Some tests claim twice in a row, since one claim does not always start all that is due.
 @Suite struct `Serial execution` {
     private let line: [String: Value] = [
         "a": ["overlap": "allow"], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
@@ -11,10 +13,12 @@ import Vocabulary
         line.merging(["a": ["serial": true, "overlap": "queue"]]) { $1 }
     }
 
-    /// Ends all runs in turn; answers each as its job and the seconds of its instant.
+    /// Claims and ends runs until none is due.
+    ///
+    /// Returns them in order, each as its job and its scheduled time in seconds, such as `b -60`.
     private func drain(_ flow: FlowFixture) async throws -> [String] {
         var order: [String] = []
-        while case let grants = try await flow.take(), !grants.isEmpty {
+        while case let grants = try await flow.claimDue(), !grants.isEmpty {
             order += grants.map(flow.label)
             try await flow.end(grants)
         }
@@ -24,11 +28,11 @@ import Vocabulary
     /// The runs of `a` that begin together, each time that the chain of `a` and `b` is empty.
     private func waves(_ flow: FlowFixture) async throws -> [[String]] {
         var waves: [[String]] = []
-        while case var wave = try await flow.take("a"), !wave.isEmpty {
-            while case let more = try await flow.take("a"), !more.isEmpty { wave += more }
+        while case var wave = try await flow.claimDue("a"), !wave.isEmpty {
+            while case let more = try await flow.claimDue("a"), !more.isEmpty { wave += more }
             waves.append(wave.map(flow.label))
             try await flow.end(wave)
-            while case let later = try await flow.take("b"), !later.isEmpty {
+            while case let later = try await flow.claimDue("b"), !later.isEmpty {
                 try await flow.end(later)
             }
         }
@@ -48,7 +52,9 @@ import Vocabulary
     func `does not apply to a parallel backfill`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60], isParallel: true)
-        #expect(try await (flow.take() + flow.take()).map(flow.label) == ["a -120", "a -60"])
+        #expect(
+            try await (flow.claimDue() + flow.claimDue()).map(flow.label) == ["a -120", "a -60"]
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -84,7 +90,7 @@ import Vocabulary
         try await flow.backfill("a", even, isParallel: true)
         flow.fixture.advance(to: 1)
         try await flow.backfill("a", even.map { $0 + 60 }, isParallel: true)
-        let begun = try await flow.take() + flow.take()
+        let begun = try await flow.claimDue() + flow.claimDue()
         #expect(begun.map(flow.label) == ["a -7200", "a -7080"])
     }
 
@@ -93,10 +99,10 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, line)
-        let underWay = try await flow.tick("a")
+        let underWay = try await flow.claimScheduled("a")
         try await flow.backfill("a", [-120, -60])
-        #expect(try await flow.tick("a", minute: 2).count == 1)
-        #expect(try await flow.take() == [])
+        #expect(try await flow.claimScheduled("a", minute: 2).count == 1)
+        #expect(try await flow.claimDue() == [])
         try await flow.end(underWay)
         #expect(
             try await drain(flow)
@@ -108,9 +114,11 @@ import Vocabulary
     func `lets a backfill into a chain with a long backlog`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-60])
-        // More than one transaction of etcd has operations.
-        for minute in Int64(1)...140 { try await flow.end(flow.tick("a", minute: minute)) }
-        #expect(try await flow.take("a").map(flow.label) == ["a -60"])
+        // The backlog has more starts than one etcd transaction may have operations.
+        for minute in Int64(1)...140 {
+            try await flow.end(flow.claimScheduled("a", minute: minute))
+        }
+        #expect(try await flow.claimDue("a").map(flow.label) == ["a -60"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -120,7 +128,7 @@ import Vocabulary
         let flow = try await FlowFixture(backEnd, serial)
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
-        let granted = try await flow.tick("a")
+        let granted = try await flow.claimScheduled("a")
         let regular = try await flow.fixture.store.pendingStarts(of: job.uid).filter {
             $0.cause == .schedule
         }
@@ -134,10 +142,10 @@ import Vocabulary
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
         try await flow.backfill("a", [-120, -60])
-        try await flow.end(flow.take())
-        try await flow.end(flow.take(), as: .failed)
-        try await flow.end(flow.take())
-        #expect(try await flow.tick("a").count == 1)
+        try await flow.end(flow.claimDue())
+        try await flow.end(flow.claimDue(), as: .failed)
+        try await flow.end(flow.claimDue())
+        #expect(try await flow.claimScheduled("a").count == 1)
         let repair = FlowOrder.rerun(
             .init(UID("uid-b"), StoreFixture.at(-120), .failure, by: "ann")
         )
@@ -154,7 +162,7 @@ import Vocabulary
         let flow = try await FlowFixture(backEnd, line)
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
-        try await flow.end(flow.tick("a"), as: .failed)
+        try await flow.end(flow.claimScheduled("a"), as: .failed)
         let again = BackfillOrder(
             job: job.key,
             scheduledTimes: [StoreFixture.at(60)],
@@ -174,13 +182,13 @@ import Vocabulary
     ) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
-        try await flow.end(flow.take())
+        try await flow.end(flow.claimDue())
         for _ in 1...2 {
-            let attempt = try await flow.take()
+            let attempt = try await flow.claimDue()
             #expect(attempt.map(flow.label) == ["b -120"])
             try await flow.end(attempt, as: .failed)
         }
-        #expect(try await flow.take().map(flow.label) == ["a -60"])
+        #expect(try await flow.claimDue().map(flow.label) == ["a -60"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -188,8 +196,8 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
-        try await flow.end(flow.tick("a") + flow.take())
-        #expect(try await flow.tick("a", minute: 2) == [])
+        try await flow.end(flow.claimScheduled("a") + flow.claimDue())
+        #expect(try await flow.claimScheduled("a", minute: 2) == [])
         #expect(try await drain(flow) == ["b 60", "c 60", "a 120", "b 120", "c 120"])
     }
 
@@ -198,15 +206,15 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
-        try await flow.end(flow.tick("a") + flow.take())
-        try await flow.end(flow.take())
-        try await flow.end(flow.take(), as: .failed)
-        let next = try await flow.tick("a", minute: 2) + flow.take()
+        try await flow.end(flow.claimScheduled("a") + flow.claimDue())
+        try await flow.end(flow.claimDue())
+        try await flow.end(flow.claimDue(), as: .failed)
+        let next = try await flow.claimScheduled("a", minute: 2) + flow.claimDue()
         #expect(try await flow.rerun("c").refusal == .chainBusy(StoreFixture.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
         #expect(try await flow.rerun("c").refusal == .overtaken(StoreFixture.at(120)))
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
         let forced = try await flow.rerun("c", .always)
         #expect(forced.jobs == ["c"] && forced.caveats == [.overtaken(StoreFixture.at(120))])
     }
@@ -216,24 +224,24 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
-        try await flow.end(flow.tick("a") + flow.take())
-        for _ in 1...2 { try await flow.end(flow.take(), as: .failed) }
-        try await flow.end(flow.tick("a", minute: 2) + flow.take())
+        try await flow.end(flow.claimScheduled("a") + flow.claimDue())
+        for _ in 1...2 { try await flow.end(flow.claimDue(), as: .failed) }
+        try await flow.end(flow.claimScheduled("a", minute: 2) + flow.claimDue())
         _ = try await drain(flow)
         #expect(try await flow.mark("b").refusal == .overtaken(StoreFixture.at(120)))
-        #expect(try await flow.due() == [])
+        #expect(try await flow.dueJobs() == [])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `also stops a mark of the first job from doing so`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": ["serial": true], "b": ["after": "a"]])
-        try await flow.end(flow.tick("a") + flow.take(), as: .failed)
-        try await flow.end(flow.tick("a", minute: 2) + flow.take())
-        try await flow.end(flow.take())
+        try await flow.end(flow.claimScheduled("a") + flow.claimDue(), as: .failed)
+        try await flow.end(flow.claimScheduled("a", minute: 2) + flow.claimDue())
+        try await flow.end(flow.claimDue())
         #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.rerun("a").jobs == ["a"])
         // A retry that is taken back has brought no data.
-        let start = try #require(try await flow.fixture.due().first)
+        let start = try #require(try await flow.fixture.dueStarts().first)
         _ = try await flow.fixture.store.cancel(start.id, of: start.key.job, by: "ann")
         #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
     }
@@ -246,10 +254,10 @@ import Vocabulary
             backEnd,
             ["a": ["serial": true, "shards": 1], "b": ["after": "a"]]
         )
-        try await flow.end(flow.tick("a") + flow.take(), as: .failed)
-        try await flow.end(flow.tick("a", minute: 2) + flow.take())
+        try await flow.end(flow.claimScheduled("a") + flow.claimDue(), as: .failed)
+        try await flow.end(flow.claimScheduled("a", minute: 2) + flow.claimDue())
         #expect(try await flow.rerun("a").refusal == .chainBusy(StoreFixture.at(120)))
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -260,14 +268,14 @@ import Vocabulary
             backEnd,
             ["a": ["serial": true, "shards": 2], "b": ["after": "a"]]
         )
-        let parts = try await flow.tick("a") + flow.take() + flow.take()
+        let parts = try await flow.claimScheduled("a") + flow.claimDue() + flow.claimDue()
         try await flow.end(parts.prefix(1))
         try await flow.end(parts.suffix(1), as: .failed)
-        try await flow.tick("a", minute: 2)
-        try await flow.end(flow.take() + flow.take())
-        try await flow.end(flow.take())
+        try await flow.claimScheduled("a", minute: 2)
+        try await flow.end(flow.claimDue() + flow.claimDue())
+        try await flow.end(flow.claimDue())
         #expect(try await flow.rerun("a").refusal == .overtaken(StoreFixture.at(120)))
-        #expect(try await flow.applyFlowOrder(FlowOrder.retry) == [])
+        #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
         #expect(try await flow.rerun("a", .always).jobs == ["a"])
     }
 
@@ -275,8 +283,8 @@ import Vocabulary
     func `makes the retry of a backfilled time wait for its turn`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, line)
         try await flow.backfill("a", [-120, -60])
-        try await flow.end(flow.take(), as: .failed)
-        try await flow.end(flow.take())
+        try await flow.end(flow.claimDue(), as: .failed)
+        try await flow.end(flow.claimDue())
         let order = FlowOrder.Rerun(UID("uid-a"), StoreFixture.at(-120), .failure, by: "ann")
         _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         #expect(try await drain(flow) == ["b -60", "c -60", "a -120", "b -120", "c -120"])
@@ -286,14 +294,14 @@ import Vocabulary
     func `hides no other start behind a backfill that waits`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowFixture(backEnd, ["a": [:], "b": ["after": "a"]])
         try await flow.backfill("a", [-120, -60])
-        try await flow.end(flow.take())
-        try await flow.take("b")
+        try await flow.end(flow.claimDue())
+        try await flow.claimDue("b")
         let start = try await flow.fixture.store.addManualStart(
             StoreFixture.key("a"),
             id: flow.fixture.request(),
             author: "ann"
         )
-        #expect(try await flow.take().map(\.key) == [start.key])
+        #expect(try await flow.claimDue().map(\.key) == [start.key])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -323,7 +331,7 @@ import Vocabulary
             record.starts.map(\.scheduledTime) == [-180, -120, -60].map(StoreFixture.at)
                 && record.isSerial
         )
-        try await flow.end(flow.take())
+        try await flow.end(flow.claimDue())
         let outcome = try await flow.fixture.other.applyFlowOrder(
             .cancelStarts(record.starts),
             posting: []
@@ -335,6 +343,7 @@ import Vocabulary
 
 /// Guards against a job that runs by a success of another instant than its own.
 @Suite struct `A precondition` {
+    /// `pay` has its own schedule, and waits up to 30 seconds for a success of `a`.
     private let pay: [String: Value] = [
         "a": [:], "pay": ["after": "a", "schedule": "@hourly", "within": "30s"],
     ]
@@ -344,16 +353,16 @@ import Vocabulary
         var flow = try await FlowFixture(backEnd, pay)
         let instants: [Int64] = [-180, -120, -60]
         for due in instants.map(StoreFixture.at) {
-            flow.snapshot.lastDue[due] = [UID("uid-a"): due]
+            flow.claimContext.lastDue[due] = [UID("uid-a"): due]
         }
         try await flow.backfill("a", instants)
         for state in [RunState.failed, .succeeded, .failed] {
-            try await flow.end(flow.take(), as: state)
+            try await flow.end(flow.claimDue(), as: state)
         }
         try await flow.backfill("pay", instants)
         var paid: [String] = []
         for _ in 1...6 {
-            let grants = try await flow.take()
+            let grants = try await flow.claimDue()
             paid += grants.map(flow.label)
             if !grants.isEmpty { try await flow.end(grants) }
         }
@@ -366,11 +375,11 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)
-        flow.snapshot.lastDue[StoreFixture.at(-60)] = [UID("uid-a"): StoreFixture.at(-60)]
+        flow.claimContext.lastDue[StoreFixture.at(-60)] = [UID("uid-a"): StoreFixture.at(-60)]
         for name in ["a", "pay"] { try await flow.backfill(name, [-60]) }
-        #expect(try await flow.take("pay") == [])
-        try await flow.end(flow.take("a"))
-        #expect(try await flow.take().map(flow.label) == ["pay -60"])
+        #expect(try await flow.claimDue("pay") == [])
+        try await flow.end(flow.claimDue("a"))
+        #expect(try await flow.claimDue().map(flow.label) == ["pay -60"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -380,26 +389,26 @@ import Vocabulary
         let task: Value = ["command": "true", "environment": ["BATCH": "{{after.a.batch}}"]]
         let spec = try #require(pay["pay"]).with(["shards": 2, "shell": task])
         var flow = try await FlowFixture(backEnd, ["a": [:], "pay": spec])
-        flow.snapshot.needsInputs = true
-        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
-        try await flow.end(flow.tick("a"), ["batch": "old"])
-        let parts = try await flow.tick("pay") + flow.take() + flow.take()
+        flow.claimContext.needsInputs = true
+        flow.claimContext.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
+        try await flow.end(flow.claimScheduled("a"), ["batch": "old"])
+        let parts = try await flow.claimScheduled("pay") + flow.claimDue() + flow.claimDue()
         try await flow.end(parts.prefix(1))
         try await flow.end(parts.suffix(1), as: .failed)
         _ = try await flow.rerun("a", .always)
-        try await flow.end(flow.take(), ["batch": "new"])
+        try await flow.end(flow.claimDue(), ["batch": "new"])
         _ = try await flow.rerun("pay")
-        #expect(try await flow.take().map(\.inputs) == [["after.a.batch": "old"]])
+        #expect(try await flow.claimDue().map(\.inputs) == [["after.a.batch": "old"]])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `that is no longer met blocks a retry`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowFixture(backEnd, pay)
-        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
-        try await flow.end(flow.tick("a"))
-        try await flow.end(flow.tick("pay") + flow.take(), as: .failed)
+        flow.claimContext.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
+        try await flow.end(flow.claimScheduled("a"))
+        try await flow.end(flow.claimScheduled("pay") + flow.claimDue(), as: .failed)
         _ = try await flow.rerun("a", .always)
-        try await flow.end(flow.take(), as: .failed)
+        try await flow.end(flow.claimDue(), as: .failed)
         #expect(try await flow.rerun("pay").refusal == .upstreamNotMet)
         _ = try await flow.mark("a")
         #expect(try await flow.rerun("pay").jobs == ["pay"])
@@ -408,12 +417,16 @@ import Vocabulary
     @Test(arguments: [true, false])
     func `that cannot be checked any more is named by a retry`(isRecent: Bool) async throws {
         var flow = try await FlowFixture(.sqlite, pay)
+        // After 103 minutes the steps of the first one have been pruned.
         for minute: Int64 in isRecent ? 1...1 : 1...103 {
-            flow.snapshot.lastDue = [
+            flow.claimContext.lastDue = [
                 StoreFixture.at(60 * minute): [UID("uid-a"): StoreFixture.at(60 * minute)]
             ]
-            try await flow.end(flow.tick("a", minute: minute))
-            try await flow.end(flow.tick("pay", minute: minute) + flow.take(), as: .failed)
+            try await flow.end(flow.claimScheduled("a", minute: minute))
+            try await flow.end(
+                flow.claimScheduled("pay", minute: minute) + flow.claimDue(),
+                as: .failed
+            )
         }
         let retry = try await flow.rerun("pay")
         #expect(retry.jobs == ["pay"])
@@ -425,15 +438,15 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)
-        flow.snapshot.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
-        try await flow.end(flow.tick("a"), as: .failed)
-        try await flow.tick("pay")
+        flow.claimContext.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
+        try await flow.end(flow.claimScheduled("a"), as: .failed)
+        try await flow.claimScheduled("pay")
         flow.fixture.advance(to: 100)
-        try await flow.take()
+        try await flow.claimDue()
         _ = try await flow.rerun("pay")
-        #expect(try await flow.take() + flow.take() == [])
+        #expect(try await flow.claimDue() + flow.claimDue() == [])
         _ = try await flow.mark("a")
         _ = try await flow.rerun("pay")
-        #expect(try await (flow.take() + flow.take()).map(flow.label) == ["pay 60"])
+        #expect(try await (flow.claimDue() + flow.claimDue()).map(flow.label) == ["pay 60"])
     }
 }

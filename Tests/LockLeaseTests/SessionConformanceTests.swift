@@ -64,7 +64,7 @@ import Vocabulary
     func `count a claim as a heartbeat`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
-        _ = try await fixture.run(session, fixture.put())
+        _ = try await fixture.claimRun(session, fixture.put())
         #expect(try await fixture.store.expire(session, observed: Beat(0)) == false)
         let view = try await fixture.store.sessions()[0]
         #expect(view.beat == Beat(1))
@@ -92,13 +92,13 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
-        let grant = try await fixture.run(session, job)
+        let grant = try await fixture.claimRun(session, job)
         try await fixture.store.closeSession(session)
         try await fixture.store.closeSession(session)
         let run = try #require(await fixture.store.run(grant.run))
         #expect(run.state == .lost)
         #expect(run.finishedAt == StoreFixture.at(60))
-        let retry = try #require(await fixture.due().first)
+        let retry = try #require(await fixture.dueStarts().first)
         #expect(retry.cause == .nodeLoss(of: grant.run))
         #expect(retry.key.attempt == 2)
     }
@@ -113,21 +113,21 @@ import Vocabulary
             "again",
             policy: StoreFixture.policy(nodeLoss: .retry(limit: 1))
         )
-        let first = try await fixture.run(dead, stays)
-        let second = try await fixture.run(dead, again)
+        let first = try await fixture.claimRun(dead, stays)
+        let second = try await fixture.claimRun(dead, again)
         #expect(try await fixture.store.takeOver(dead, by: taker, limit: 10).isEmpty)
         try await fixture.expire(dead)
         let taken = try await fixture.store.takeOver(dead, by: taker, limit: 1)
         #expect(taken.map(\.id) == [first.run])
         #expect(taken.map(\.state) == [.lost])
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         let rest = try await fixture.store.takeOver(dead, by: taker, limit: 10)
         #expect(rest.map(\.id) == [second.run])
-        #expect(try await fixture.due().map(\.cause) == [.nodeLoss(of: second.run)])
+        #expect(try await fixture.dueStarts().map(\.cause) == [.nodeLoss(of: second.run)])
         #expect(try await fixture.store.takeOver(dead, by: taker, limit: 10).isEmpty)
         // The old owner's report still counts, since the next attempt has not begun.
         #expect(try await fixture.finish(dead, second) == .recorded(retry: nil))
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -139,8 +139,8 @@ import Vocabulary
         spec.flow.outageGrace = .seconds(300)
         let patient = try await fixture.put("patient", policy: ClaimPolicy(Job(spec: spec)))
         let plain = try await fixture.put("plain")
-        let spared = try await fixture.run(dead, patient)
-        let other = try await fixture.run(dead, plain)
+        let spared = try await fixture.claimRun(dead, patient)
+        let other = try await fixture.claimRun(dead, plain)
         try await fixture.expire(dead)
         let taken = try await fixture.store.takeOver(
             dead,
@@ -163,21 +163,23 @@ import Vocabulary
             policy: StoreFixture.policy(retries: 1, nodeLoss: .retry(limit: 1))
         )
         let dead = try await fixture.session("dead")
-        let first = try await fixture.run(dead, job)
+        let first = try await fixture.claimRun(dead, job)
         try await fixture.expire(dead)
         _ = try await fixture.store.takeOver(dead, by: taker, limit: 10)
         // The second attempt fails: that is the policy for failures, counted by itself.
         let again = try await fixture.session("dead")
-        let second = try await fixture.claim(again, fixture.item(job, fixture.due()[0])).grant()
+        let second = try await fixture.claim(again, fixture.item(job, fixture.dueStarts()[0]))
+            .grant()
         #expect(second.fence > first.fence)
         try await fixture.finish(again, second, as: .failed)
-        let third = try await fixture.claim(again, fixture.item(job, fixture.due()[0])).grant()
+        let third = try await fixture.claim(again, fixture.item(job, fixture.dueStarts()[0]))
+            .grant()
         #expect(third.key.attempt == 3)
         #expect(third.cause == .retry(of: second.run))
         // The node dies a second time, which is once more than granted.
         try await fixture.expire(again)
         _ = try await fixture.store.takeOver(again, by: taker, limit: 10)
-        #expect(try await fixture.due().isEmpty)
+        #expect(try await fixture.dueStarts().isEmpty)
         #expect(try await fixture.store.run(third.run)?.state == .lost)
     }
 
@@ -201,7 +203,7 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         let session = try await fixture.session("a")
-        let grant = try await fixture.run(session, fixture.put())
+        let grant = try await fixture.claimRun(session, fixture.put())
         try await fixture.expire(session)
         let next = try await fixture.session("a")
         // Another session reports for it in vain, even if it is the same node's.

@@ -11,11 +11,11 @@ import Vocabulary
         var now = StoreFixture.start
         var times: [Int64] = []
         while StoreFixture.start.duration(to: now) < rate.period.length * periods {
-            var pace = StartRateLimiter(rate, bytes, at: now)
-            times += Array(repeating: now.unixMilliseconds, count: pace.available)
-            pace.consume(pace.available)
-            bytes = pace.bytes
-            now = pace.halfFullAt.advanced(
+            var limiter = StartRateLimiter(rate, bytes, at: now)
+            times += Array(repeating: now.unixMilliseconds, count: limiter.available)
+            limiter.consume(limiter.available)
+            bytes = limiter.bytes
+            now = limiter.halfFullAt.advanced(
                 by: .milliseconds(Int.random(in: 0...lateness, using: &random))
             )
         }
@@ -26,6 +26,7 @@ import Vocabulary
     func `is never exceeded in any period, and nearly used`(_ text: String) throws {
         let rate = try #require(StartRate(text))
         let times = starts(rate, lateness: rate.count < 40 ? 1 : 20, periods: 10)
+        // Any `count` + 1 starts in a row must span at least one period.
         let spans = zip(times, times.dropFirst(rate.count)).map { $1 - $0 }
         #expect(try #require(spans.min()) >= rate.period.length.milliseconds)
         #expect(Double(times.count) >= 0.93 * Double(rate.count * 10))
@@ -38,8 +39,8 @@ import Vocabulary
 
     @Test func `does not block for long after a clock was far ahead`() throws {
         let rate = try #require(StartRate("1/s"))
-        var pace = StartRateLimiter(rate, nil, at: StoreFixture.at(3_600))
-        pace.consume(1)
-        #expect(StartRateLimiter(rate, pace.bytes, at: StoreFixture.at(0)).available == 1)
+        var limiter = StartRateLimiter(rate, nil, at: StoreFixture.at(3_600))
+        limiter.consume(1)
+        #expect(StartRateLimiter(rate, limiter.bytes, at: StoreFixture.at(0)).available == 1)
     }
 }

@@ -35,12 +35,13 @@ final class StoreFixture: Sendable {
         }
     }
 
-    func fresh(_ prefix: String) -> String {
+    /// `prefix` with a rising number, padded so that the names sort in the order of their creation.
+    func uniqueName(_ prefix: String) -> String {
         let number = count.wrappingAdd(1, ordering: .relaxed).newValue
         return prefix + String(repeating: "0", count: 6 - "\(number)".count) + "\(number)"
     }
 
-    func request() -> RequestID { RequestID(fresh("request-")) }
+    func request() -> RequestID { RequestID(uniqueName("request-")) }
 
     static func node(_ name: String) -> NodeIdentity {
         NodeIdentity(
@@ -51,6 +52,7 @@ final class StoreFixture: Sendable {
         )
     }
 
+    /// Opens a session for the node `name`.
     func session(_ name: String = "a") async throws -> SessionID {
         try await store.openSession(Self.node(name), term: .seconds(10))
     }
@@ -79,6 +81,7 @@ final class StoreFixture: Sendable {
         )
     }
 
+    /// Creates or replaces a job.
     func put(
         _ name: String = "job",
         body: String = "{}",
@@ -88,7 +91,7 @@ final class StoreFixture: Sendable {
         let edit = ObjectEdit(
             key: Self.key(name),
             expecting: expecting,
-            uid: UID(fresh("uid-")),
+            uid: UID(uniqueName("uid-")),
             change: .put(body: Array(body.utf8), policy: policy)
         )
         let batch = try await store.commit([edit], id: request(), author: "ann")
@@ -105,7 +108,7 @@ final class StoreFixture: Sendable {
         let edit = ObjectEdit(
             key: ObjectKey(tenant: tenant, kind: .calendar, name: name),
             expecting: .any,
-            uid: UID(fresh("uid-")),
+            uid: UID(uniqueName("uid-")),
             change: body.map { .put(body: Array($0.utf8), policy: nil) } ?? .delete
         )
         return try await store.commit([edit], id: request(), author: "ann").records[0]
@@ -122,7 +125,7 @@ final class StoreFixture: Sendable {
         return try await store.commit([edit], id: request(), author: "ann").records[0]
     }
 
-    /// A claim item for the next runs of `job`, `seconds` after the fixture's start.
+    /// A claim item that moves the cursor of `job` from `from` to `end`, or to its last run.
     func item(
         _ job: ObjectRecord,
         from: Int64 = 0,
@@ -139,7 +142,11 @@ final class StoreFixture: Sendable {
                 from: Self.at(from),
                 to: Self.at(end ?? seconds.last ?? from),
                 runs: seconds.map {
-                    PlannedRun(scheduledTime: Self.at($0), run: RunID(fresh("run-")), cause: cause)
+                    PlannedRun(
+                        scheduledTime: Self.at($0),
+                        run: RunID(uniqueName("run-")),
+                        cause: cause
+                    )
                 },
                 skips: skips
             ),
@@ -151,10 +158,11 @@ final class StoreFixture: Sendable {
         ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .pendingStart(pendingStart.id, run: RunID(fresh("run-")))
+            subject: .pendingStart(pendingStart.id, run: RunID(uniqueName("run-")))
         )
     }
 
+    /// The instant `seconds` after the start; the times in tests are such seconds.
     static func at(_ seconds: Int64) -> Instant { start.advanced(by: .seconds(seconds)) }
 
     func claim(_ session: SessionID, _ item: ClaimItem) async throws -> ClaimOutcome {
@@ -162,7 +170,7 @@ final class StoreFixture: Sendable {
     }
 
     /// Moves the clock to `seconds` after the start and claims the run that is due then.
-    func run(
+    func claimRun(
         _ session: SessionID,
         _ job: ObjectRecord,
         from: Int64 = 0,
@@ -211,9 +219,9 @@ final class StoreFixture: Sendable {
         )
     }
 
-    func due() async throws -> [PendingStart] { try await store.dueStarts(perJob: 100) }
+    func dueStarts() async throws -> [PendingStart] { try await store.dueStarts(perJob: 100) }
 
-    func order(_ run: RunID) -> KillOrder {
+    func killOrder(_ run: RunID) -> KillOrder {
         KillOrder(run: run, author: "ann", grace: .seconds(3), requestedAt: clock.now)
     }
 }

@@ -11,12 +11,14 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
+        // An old release has keyed the delivery by its body, without a request token. Now it comes
+        // again under its id, with the old key as an alias.
         var again = timers.setting(0)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(3_600)
         again.isDelivery = true
         #expect(try await timers.change(.set(again), "id") == .refused)
-        try await timers.end(timers.take())
+        try await timers.end(timers.claimDue())
         var marked = again
         marked.data.refusal = modified(RefusedHookDelivery(.relaying("why"))) {
             $0.mayBeRepeat = true
@@ -36,7 +38,7 @@ import Vocabulary
         let timers = try await TimerFixture(.sqlite)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
         timers.fixture.advance(to: 5)
-        try await timers.end(timers.take())
+        try await timers.end(timers.claimDue())
         if isRerun { #expect(try await timers.change(.rerun, "body") == .retried) }
         var again = timers.setting(5)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)

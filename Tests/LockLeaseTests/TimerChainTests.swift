@@ -13,25 +13,25 @@ import Vocabulary
             besides: ["b": ["after": ["a"]]]
         )
         var flow = timers.flow
-        flow.snapshot.needsInputs = true
+        flow.claimContext.needsInputs = true
         let bodies = ["first", String(repeating: "x", count: TimerData.hookByteLimit), "third"]
         for (second, body) in bodies.enumerated() {
             timers.fixture.advance(to: Int64(second))
             try await timers.change(.set(timers.setting(0, body)), "k\(second)")
         }
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.set("k0") == .kept)
         #expect(try await timers.change(.cancel, "k0") == .started)
         for (number, body) in bodies.enumerated() {
-            #expect(try await timers.take().isEmpty)
-            #expect(try await flow.due() == ["a"])
-            let grants = try await flow.take("a")
+            #expect(try await timers.claimDue().isEmpty)
+            #expect(try await flow.dueJobs() == ["a"])
+            let grants = try await flow.claimDue("a")
             #expect(grants.map(\.cause) == [.webhook(TimerKey("k\(number)"))])
             #expect(grants.first?.inputs[InputName.payload]?.count == body.count)
             try await flow.end(grants)
-            try await flow.end(flow.take("b"))
+            try await flow.end(flow.claimDue("b"))
         }
-        #expect(try await flow.due().isEmpty)
+        #expect(try await flow.dueJobs().isEmpty)
         #expect(try await flow.runs("b").count == 3)
     }
 
@@ -42,22 +42,23 @@ import Vocabulary
             besides: ["b": ["after": ["a"]]]
         )
         var flow = timers.flow
-        flow.snapshot.needsInputs = true
+        flow.claimContext.needsInputs = true
         var times: [Instant] = []
         // So many that the first ones' steps are no longer kept.
         for second in 0..<110 as Range<Int64> {
             timers.fixture.advance(to: second)
             try await timers.change(.set(timers.setting(0, "body")), "k\(second)")
-            try await timers.take()
-            let grants = try await flow.take("a")
+            try await timers.claimDue()
+            let grants = try await flow.claimDue("a")
             times += grants.map(\.key.scheduledTime)
             try await flow.end(grants, as: .failed)
         }
+        // Only the first timer is removed, so only its retry lacks the body.
         _ = try await timers.order(.purge(.done, through: StoreFixture.start, limit: 1))
         for (time, body) in [(times[0], nil), (times[1], "body")] {
             let retry = FlowOrder.retry(timers.uid, time, by: "ann")
             _ = try await timers.fixture.store.applyFlowOrder(retry, posting: [])
-            let grant = try #require(try await flow.take("a").first)
+            let grant = try #require(try await flow.claimDue("a").first)
             #expect(grant.inputs[InputName.payload] == body)
             #expect((grant.withheld[InputName.payload] == nil) == (body != nil))
             try await flow.end([grant])

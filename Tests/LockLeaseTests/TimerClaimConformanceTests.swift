@@ -17,7 +17,7 @@ import Vocabulary
         #expect(try await timers.claim().obstacle == .paused)
         try await timers.edit()
         try await timers.fixture.store.closeSession(timers.flow.session)
-        await #expect(throws: StoreError.sessionLost) { try await timers.take() }
+        await #expect(throws: StoreError.sessionLost) { try await timers.claimDue() }
         #expect(try await timers.counts() == [.waiting: 1])
     }
 
@@ -26,6 +26,7 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd)
         let keys = (0..<30).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0)), keys)
+        // This node goes first for half of the 16 buckets, and waits a second for the others.
         let buckets = TimerBuckets(rawValue: 0x00FF)
         func claim() async throws -> TimerOutcome {
             try await timers.claim { claim in
@@ -59,15 +60,15 @@ import Vocabulary
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let full = try await timers.claim()
         #expect(full.grants.count == 2 && full.obstacle == .pool)
-        #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
+        #expect(try await timers.flow.claimScheduled("b") + timers.flow.claimDue() == [])
         let pulse = try await timers.fixture.store.pulse().pendingStarts
         try await timers.end([full.grants[0]])
         #expect(try await timers.fixture.store.pulse().pendingStarts != pulse)
-        #expect(try await timers.take().isEmpty)
-        let other = try await timers.flow.take()
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
+        let other = try await timers.flow.claimDue()
+        #expect(try await timers.claimDue().isEmpty)
         try await timers.flow.end(other)
-        #expect(try await timers.take().count == 1)
+        #expect(try await timers.claimDue().count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -75,7 +76,7 @@ import Vocabulary
         var timers = try await TimerFixture(backEnd, ["pool": "db"])
         try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         try await timers.edit()
         #expect(try await timers.fixture.store.ledger(TimerUsage.key(pool: .pool)) != nil)
         try await timers.end(running)
@@ -91,12 +92,13 @@ import Vocabulary
         timers.fixture.advance(to: 59)
         let first = try await timers.claim()
         #expect(
+            // At two starts a minute, the next one is allowed 30 s later.
             first.grants.count == 1 && first.obstacle == .rate && first.next == StoreFixture.at(89)
         )
-        #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
+        #expect(try await timers.flow.claimScheduled("b") + timers.flow.claimDue() == [])
         timers.fixture.advance(to: 89)
-        #expect(try await timers.take().isEmpty)
-        #expect(try await timers.flow.take().count == 1)
+        #expect(try await timers.claimDue().isEmpty)
+        #expect(try await timers.flow.claimDue().count == 1)
         #expect(try await timers.claim().next == StoreFixture.at(119))
     }
 
@@ -107,14 +109,15 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
         try await timers.fixture.store.post([PoolLimit.write(2, for: .pool)])
         try await timers.change(.set(timers.setting(0)), (0..<20).map { "k\($0)" })
-        try await timers.flow.tick("b")
+        try await timers.flow.claimScheduled("b")
         var started: [Int] = []
         for second: Int64 in [60, 61, 62, 91, 92] {
             timers.fixture.advance(to: second)
-            let grants = try await timers.take()
+            let grants = try await timers.claimDue()
             started.append(grants.count)
             try await timers.end(grants)
         }
+        // One of the two slots is kept for `b` at 60 and 61 s, and again at 92 s.
         #expect(started == [1, 1, 2, 2, 1])
     }
 
@@ -126,11 +129,11 @@ import Vocabulary
         let rate = PoolLimit.write(rate: StartRate("2/m"), for: .pool)
         try await timers.fixture.store.post([PoolLimit.write(9, for: .pool), rate])
         try await timers.set()
-        try await timers.flow.tick("b")
+        try await timers.flow.claimScheduled("b")
         let held = try await timers.claim()
         #expect(held.grants.isEmpty && held.next.map { $0 > StoreFixture.at(60) } == true)
         timers.fixture.advance(to: 62)
-        #expect(try await timers.take().count == 1)
+        #expect(try await timers.claimDue().count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -142,13 +145,13 @@ import Vocabulary
         let rate = PoolLimit.write(rate: StartRate("30/s"), for: .pool)
         try await timers.fixture.store.post([PoolLimit.write(9, for: .pool), rate])
         try await timers.set()
-        for job in others.keys { try await timers.flow.tick(job) }
-        #expect(try await timers.take().isEmpty)
+        for job in others.keys { try await timers.flow.claimScheduled(job) }
+        #expect(try await timers.claimDue().isEmpty)
         timers.fixture.advance(to: 61)
-        #expect(try await timers.flow.take("busy").count == 1)
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.flow.claimDue("busy").count == 1)
+        #expect(try await timers.claimDue().isEmpty)
         timers.fixture.advance(to: 62)
-        #expect(try await timers.take().count == 1)
+        #expect(try await timers.claimDue().count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -159,9 +162,9 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd, ["pool": "db"], besides: ["b": other])
         try await timers.fixture.store.post([PoolLimit.write(4, for: .pool)])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
-        try await timers.flow.tick("b")
-        #expect(try await timers.flow.due().count == 8)
-        #expect(try await timers.take().count == 3)
+        try await timers.flow.claimScheduled("b")
+        #expect(try await timers.flow.dueJobs().count == 8)
+        #expect(try await timers.claimDue().count == 3)
     }
 
     @Test(arguments: BackEnd.allCases, [0, 1])
@@ -174,12 +177,13 @@ import Vocabulary
         let rate = PoolLimit.write(rate: StartRate("1/s"), for: .pool)
         try await timers.fixture.store.post([PoolLimit.write(20, for: .pool), rate])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
-        try await timers.flow.tick("b")
+        try await timers.flow.claimScheduled("b")
+        // Who starts in each second: `t` is a timer, and `b` a shard of the other job.
         var order = ""
         for second: Int64 in 60..<66 {
             timers.fixture.advance(to: second)
-            order += try await timers.take().map { _ in "t" }.joined()
-            order += try await timers.flow.take().map { _ in "b" }.joined()
+            order += try await timers.claimDue().map { _ in "t" }.joined()
+            order += try await timers.flow.claimDue().map { _ in "b" }.joined()
         }
         #expect(order == (priority == 0 ? "btbtbt" : "bbbbbb"))
     }
@@ -193,8 +197,8 @@ import Vocabulary
         )
         try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
-        try await timers.flow.tick("b")
-        #expect(try await timers.take().count == 1)
+        try await timers.flow.claimScheduled("b")
+        #expect(try await timers.claimDue().count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -203,9 +207,9 @@ import Vocabulary
         let quota = RunQuota(running: 8, starts: nil)
         try await timers.fixture.store.post([quota.write(for: "default")])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
-        #expect(try await timers.take().count == 6)
+        #expect(try await timers.claimDue().count == 6)
         #expect(try await timers.claim().obstacle == .quota)
-        #expect(try await timers.flow.tick("b").count == 1)
+        #expect(try await timers.flow.claimScheduled("b").count == 1)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -215,12 +219,12 @@ import Vocabulary
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let first = try await timers.claim()
         #expect(first.grants.count == 1 && first.obstacle == .quota)
-        #expect(try await timers.flow.tick("b") == [])
+        #expect(try await timers.flow.claimScheduled("b") == [])
         try await timers.end(first.grants)
-        let second = try await timers.take()
+        let second = try await timers.claimDue()
         try await timers.end(second)
         #expect(second.count == 1)
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
     }
 }
 
@@ -228,6 +232,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `can be set in thousands, up to the available space`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
+        // There is room for 990 of the 1,000 timers; one of those is cancelled below.
         let results = try await timers.change(
             .set(timers.setting(5)),
             (0..<1_000).map { "k\($0)" },
@@ -284,7 +289,7 @@ import Vocabulary
         let payload = String(repeating: "x", count: TimerData.byteLimit)
         try await timers.change(.set(timers.setting(0, payload)), (0..<32).map { "k\($0)" })
         var grants: [Grant] = []
-        while case let more = try await timers.take(), !more.isEmpty { grants += more }
+        while case let more = try await timers.claimDue(), !more.isEmpty { grants += more }
         try await timers.end(grants)
         #expect(try await timers.counts() == [.done: 32])
     }
@@ -295,17 +300,19 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set("failed")
-        try await timers.end(timers.take(), as: .failed)
+        try await timers.end(timers.claimDue(), as: .failed)
         try await timers.change(.cancel, "old")
         try await timers.set("running")
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         timers.fixture.advance(to: 100)
         try await timers.change(.cancel, "young")
         try await timers.set("waiting", at: 500)
+        // The closure gives the retention. Only `old` goes, since `failed` may still be retried.
         #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 0)
         #expect(try await timers.fixture.store.pruneTimers { _, _ in .seconds(60) } == 1)
         try await timers.fixture.delete("a")
         #expect(try await timers.claim().obstacle == .gone)
+        // `failed`, `young` and `waiting` go with their job, and `running` once it has ended.
         #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 3)
         try await timers.end(running, as: .returned)
         #expect(try await timers.fixture.store.pruneTimers { _, _ in nil } == 1)
@@ -318,7 +325,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["node_loss": "retry(3)"])
         try await timers.set("running")
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         try await timers.set("due", at: 5)
         try await timers.set("ahead", at: 20)
         timers.fixture.advance(to: 10)
@@ -341,7 +348,7 @@ import Vocabulary
     ) async throws {
         let old = try await TimerFixture(.model)
         try await old.set("running")
-        try await old.take()
+        try await old.claimDue()
         try await old.set("due", at: 5)
         try await old.set("ahead", at: 20)
         let saved = try await [old.timer("running"), old.timer("due"), old.timer("ahead")]

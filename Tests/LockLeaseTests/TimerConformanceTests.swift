@@ -11,12 +11,16 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let timers = try await TimerFixture(backEnd)
-        let settings = [60, 120, 120, 180].map { timers.setting($0, replacing: true) }
-        for setting in settings.dropLast() { try await timers.change(.set(setting)) }
+        // Each setting is a request of its own, even the two that ask for the same time.
+        let earlier = [60, 120, 120].map { timers.setting($0, replacing: true) }
+        let latest = timers.setting(180, replacing: true)
+        for setting in earlier { try await timers.change(.set(setting)) }
         try await timers.change(.cancel)
-        #expect(try await timers.change(.set(settings[3])) == .replaced)
+        #expect(try await timers.change(.set(latest)) == .replaced)
         #expect(try await timers.change(.cancel) == .cancelled)
-        for setting in settings { #expect(try await timers.change(.set(setting)) == .kept) }
+        for setting in earlier + [latest] {
+            #expect(try await timers.change(.set(setting)) == .kept)
+        }
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -29,17 +33,18 @@ import Vocabulary
         let early = try await timers.claim()
         #expect(early.grants.isEmpty && early.next == StoreFixture.at(5))
         timers.fixture.advance(to: 5)
-        let grant = try #require(try await timers.take().first)
+        let grant = try #require(try await timers.claimDue().first)
         #expect(
             grant.key.scheduledTime == StoreFixture.at(5)
                 && grant.cause == .timer(TimerKey("a/b é"))
         )
         #expect(grant.inputs == ["payload": #"{"order":1}"#, "parameters.shop": "north"])
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.end([grant]) == [.recorded(retry: nil)])
         #expect(try await timers.end([grant], as: .lost) == [.stale(.succeeded)])
         let done = try #require(try await timers.fixture.other.timer(of: grant.run))
         #expect(
+            // The fixture ends every run with the exit code 3.
             done.state == .done && done.run?.exit == .code(3) && done.run?.node == NodeName("n1")
         )
         #expect(try await timers.counts() == [.done: 1])
@@ -49,9 +54,10 @@ import Vocabulary
     func `is distinguished from one whose key only looks the same`(_ backEnd: BackEnd) async throws
     {
         let timers = try await TimerFixture(backEnd)
+        // Both are é, as one code point and as two.
         let keys = ["\u{E9}", "e\u{301}"]
         #expect(try await timers.change(.set(timers.setting(0)), keys) == [.created, .created])
-        #expect(try await timers.take().count == 2)
+        #expect(try await timers.claimDue().count == 2)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -61,9 +67,9 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
         #expect(try await timers.set(at: 9) == .kept)
-        try await timers.end(timers.take())
+        try await timers.end(timers.claimDue())
         #expect(try await timers.set() == .kept)
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -80,7 +86,7 @@ import Vocabulary
         #expect(try await timers.timer().at == StoreFixture.at(20))
         try await timers.change(.set(timers.setting(30, "last", replacing: true)))
         timers.fixture.advance(to: 25)
-        #expect(try await timers.take().map(\.inputs) == [["payload": "last"]])
+        #expect(try await timers.claimDue().map(\.inputs) == [["payload": "last"]])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -91,16 +97,16 @@ import Vocabulary
         var first = TimerSetting(.after(.zero), requestToken: 99)
         first.replaces = true
         try await timers.change(.set(first))
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         timers.fixture.advance(to: 1)
         #expect(try await timers.change(.set(first)) == .kept)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
         #expect(
             try await timers.change(.set(timers.setting(1, "new", replacing: true))) == .replaced
         )
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
         try await timers.end(running, as: .failed)
-        let next = try #require(try await timers.take().first)
+        let next = try #require(try await timers.claimDue().first)
         #expect(next.inputs == ["payload": "new", "timer-round": "2"] && next.key.attempt == 1)
         #expect(next.fence > running[0].fence)
     }
@@ -112,19 +118,20 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.set()
         #expect(try await timers.change(.retry) == .nothingToRetry)
-        try await timers.end(timers.take(), as: .failed, delay: .seconds(3))
+        try await timers.end(timers.claimDue(), as: .failed, delay: .seconds(3))
         #expect(try await timers.claim().next == StoreFixture.at(3))
         timers.fixture.advance(to: 3)
-        try await timers.end(timers.take(), as: .timedOut)
+        try await timers.end(timers.claimDue(), as: .timedOut)
         #expect(try await timers.counts() == [.failed: 1])
         #expect(try await timers.change(.retry) == .retried)
-        let third = try await timers.take()
+        let third = try await timers.claimDue()
         #expect(
             third.map(\.key) == [
                 RunKey(job: timers.uid, scheduledTime: StoreFixture.at(0), attempt: 3)
             ]
         )
         try await timers.end(third, as: .failed)
+        // The retry by hand has renewed the job's one retry.
         #expect(try await timers.timer().state == .waiting)
     }
 
@@ -134,20 +141,20 @@ import Vocabulary
     ) async throws {
         var timers = try await TimerFixture(backEnd)
         try await timers.set()
-        try await timers.end(timers.take(), as: .returned)
-        try await timers.end(timers.take(), as: .lost)
+        try await timers.end(timers.claimDue(), as: .returned)
+        try await timers.end(timers.claimDue(), as: .lost)
         #expect(try await timers.timer().state == .failed)
         try await timers.edit(["node_loss": "retry(1)"])
         try await timers.set("other")
-        try await timers.end(timers.take(), as: .lost)
-        #expect(try await timers.take().keys == ["other"])
+        try await timers.end(timers.claimDue(), as: .lost)
+        #expect(try await timers.claimDue().keys == ["other"])
     }
 
     @Test(arguments: BackEnd.allCases)
     func `has no further attempt after a kill`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.change(.set(timers.setting(0)), ["running", "waiting"])
-        let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
+        let grants = try await timers.claimDue().sorted { $0.cause.detail < $1.cause.detail }
         try await timers.end([grants[1]], as: .failed)
         for grant in grants {
             let order = KillOrder(
@@ -169,9 +176,11 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.change(.set(timers.setting(0)), ["a-drained", "b-also-killed", "c-over"])
-        let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
+        let grants = try await timers.claimDue().sorted { $0.cause.detail < $1.cause.detail }
         try await timers.end([grants[2]], as: .failed)
-        for (grant, cancels) in grants.map({ ($0, false) }) + [(grants[1], true)] {
+        // All three are killed without a cancel, and the second once more with one.
+        let kills = grants.map { ($0, false) } + [(grants[1], true)]
+        for (grant, cancels) in kills {
             let key = try #require(grant.cause.timer)
             let order = KillOrder(run: grant.run, author: "ann", grace: nil, requestedAt: .epoch)
             _ = try await timers.order(.kill(key, order, cancels: cancels))
@@ -187,7 +196,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         #expect(try await timers.change(.cancel) == .started)
         try await timers.end(running)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
@@ -201,7 +210,7 @@ import Vocabulary
         try await timers.set()
         try await timers.change(.cancel)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .replaced)
-        #expect(try await timers.take().keys == ["k"])
+        #expect(try await timers.claimDue().keys == ["k"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -211,7 +220,7 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
         timers.fixture.advance(to: 50)
-        try await timers.end(timers.take(), as: .returned)
+        try await timers.end(timers.claimDue(), as: .returned)
         timers.fixture.advance(to: 61)
         #expect(try await timers.claim { $0.deadline = .seconds(60) }.grants.isEmpty)
         #expect(try await timers.change(.retry) == .retried)
@@ -222,9 +231,10 @@ import Vocabulary
     func `expires only if its first attempt is too late`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.set("retried")
-        try await timers.end(timers.take(), as: .failed)
+        try await timers.end(timers.claimDue(), as: .failed)
         try await timers.set("late")
         timers.fixture.advance(to: 61)
+        // Its time is long past, but it has only just been set, so it has not expired.
         try await timers.set("set-late", at: -999)
         #expect(
             try await timers.claim { $0.deadline = .seconds(60) }.grants.keys == [
@@ -239,11 +249,11 @@ import Vocabulary
     func `gets higher fences after it was pruned and set again`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
-        let first = try await timers.take()
+        let first = try await timers.claimDue()
         try await timers.end(first)
         #expect(try await timers.fixture.store.pruneTimers { _, _ in .zero } == 1)
         #expect(try await timers.set() == .created)
-        #expect(try #require(try await timers.take().first).fence > first[0].fence)
+        #expect(try #require(try await timers.claimDue().first).fence > first[0].fence)
     }
 }
 
@@ -258,7 +268,7 @@ import Vocabulary
             ]
         )
         #expect(try await timers.set("paid-first") == .kept)
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.change(.cancel, "set-first") == .cancelled)
     }
 
@@ -268,11 +278,11 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.set()
-        let running = try await timers.take()
+        let running = try await timers.claimDue()
         try await timers.change(.set(timers.setting(0, "again", replacing: true)))
         #expect(try await timers.change(.cancel) == .started)
         try await timers.end(running, as: .failed)
-        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.change(.cancel) == .started)
     }
 

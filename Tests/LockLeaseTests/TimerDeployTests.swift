@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `A timer in a rolling deploy` {
-    /// One free slot for each of `builds`.
+    /// Workers with one free slot for each of `builds`; `newest` is the highest build that any has.
     private func workers(_ builds: [Int], newest: Int) -> AvailableBuilds {
         let app = AppName("shop", in: "default")
         return AvailableBuilds(
@@ -54,7 +54,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
-        let grant = try #require(try await timers.take().first)
+        let grant = try #require(try await timers.claimDue().first)
         let ending = RunEnding(Reasons.endings.workerStopped("web1"))
         let end = Completion(
             run: grant.run,
@@ -82,6 +82,8 @@ import Vocabulary
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
         timers.fixture.advance(to: 46)
+        // After 45 s, build 1 may take the timer, but only for two of its three attempts. Each
+        // result is the number of runs that started.
         for expected in [1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
         timers.fixture.advance(to: 1_000)
         #expect(try await failAttempt(on: 1) == 0)
@@ -95,6 +97,7 @@ import Vocabulary
         for expected in [1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
         try await timers.change(.retry)
+        // A retry by hand gives all three attempts to any build, as a move does below.
         for expected in [1, 1, 1, 0] { #expect(try await failAttempt(on: 1) == expected) }
         try await timers.change(.set(modified(timers.setting(9_000)) { $0.build = 2 }), "later")
         #expect(try await timers.change(.move(.after(.zero)), "later") == .moved)

@@ -8,8 +8,9 @@ import Vocabulary
 struct TimerFixture {
     private(set) var flow: FlowFixture
     var fixture: StoreFixture { flow.fixture }
+    /// The job is called `a`.
     let uid = UID("uid-a")
-    private let stamps = Counter()
+    private let tokens = Counter()
 
     init(
         _ backEnd: BackEnd,
@@ -27,10 +28,10 @@ struct TimerFixture {
 
     func id(_ key: String) -> TimerID { TimerID(TimerKey(key), of: uid) }
 
-    /// Due `seconds` after the fixture's start.
+    /// The setting of a timer that is due `seconds` after the start; each is a new request.
     func setting(_ seconds: Int64, _ payload: String = "", replacing: Bool = false) -> TimerSetting
     {
-        var setting = TimerSetting(.at(StoreFixture.at(seconds)), requestToken: stamps.next())
+        var setting = TimerSetting(.at(StoreFixture.at(seconds)), requestToken: tokens.next())
         setting.data.payload = payload
         setting.replaces = replacing
         return setting
@@ -45,11 +46,11 @@ struct TimerFixture {
 
     @discardableResult
     func change(
-        _ options: TimerChange.Request,
+        _ request: TimerChange.Request,
         _ keys: [String],
         room: Int = .max
     ) async throws -> [TimerResponse.Result] {
-        let changes = keys.map { TimerChange(options, TimerKey($0)) }
+        let changes = keys.map { TimerChange(request, TimerKey($0)) }
         return try await order(
             .change(changes, revision: revision, capacity: room),
             by: fixture.other
@@ -59,10 +60,10 @@ struct TimerFixture {
 
     @discardableResult
     func change(
-        _ options: TimerChange.Request,
+        _ request: TimerChange.Request,
         _ key: String = "k"
     ) async throws -> TimerResponse.Result? {
-        try await change(options, [key]).first
+        try await change(request, [key]).first
     }
 
     @discardableResult
@@ -78,7 +79,7 @@ struct TimerFixture {
         var claim = TimerClaim(
             by: flow.session,
             revision: revision,
-            nonce: ClaimNonce(stamps.next()),
+            nonce: ClaimNonce(tokens.next()),
             limit: limit
         )
         adjust(&claim)
@@ -86,7 +87,7 @@ struct TimerFixture {
     }
 
     @discardableResult
-    func take() async throws -> [Grant] { try await claim().grants }
+    func claimDue() async throws -> [Grant] { try await claim().grants }
 
     @discardableResult
     func end(

@@ -19,7 +19,7 @@ extension TimerFixture {
         _ = try await order(.change(changes, revision: revision, capacity: .max), by: fixture.other)
     }
 
-    fileprivate func take(_ groupLimit: Int, limit: Int = 12) async throws -> [Grant] {
+    fileprivate func claimDue(groupLimit: Int, limit: Int = 12) async throws -> [Grant] {
         try await claim(limit: limit) { $0.groupLimit = groupLimit }.grants
     }
 }
@@ -42,8 +42,8 @@ extension [Grant] {
         timers.fixture.advance(to: 5)
         try await timers.change(.move(.after(.zero)), "a8")
         var started: [Grant] = []
-        while case let grants = try await timers.take(1), !grants.isEmpty {
-            #expect(try await timers.take(1).isEmpty)
+        while case let grants = try await timers.claimDue(groupLimit: 1), !grants.isEmpty {
+            #expect(try await timers.claimDue(groupLimit: 1).isEmpty)
             started += grants
             try await timers.end(grants)
         }
@@ -62,7 +62,7 @@ extension [Grant] {
         var started: [Grant] = []
         for second in 3..<10 as Range<Int64> {
             timers.fixture.advance(to: second)
-            started += try await timers.take(9, limit: 1)
+            started += try await timers.claimDue(groupLimit: 9, limit: 1)
         }
         #expect(started.inOrder == "a1 b1 x a2 b2 a3 a4")
     }
@@ -71,15 +71,16 @@ extension [Grant] {
     func `obey the limit that their job has now`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.setGrouped("a1 a2 a3 a4 a5 a6")
-        let first = try await timers.take(3)
+        let first = try await timers.claimDue(groupLimit: 3)
         try await timers.end([first[0]])
-        #expect(try await timers.take(2).isEmpty && first.inOrder == "a1 a2 a3")
+        #expect(try await timers.claimDue(groupLimit: 2).isEmpty && first.inOrder == "a1 a2 a3")
         try await timers.end([first[1]])
-        #expect(try await timers.take(3).inOrder == "a4 a5")
+        #expect(try await timers.claimDue(groupLimit: 3).inOrder == "a4 a5")
         timers.fixture.advance(to: 5)
-        #expect(try await timers.take(4).inOrder == "a6")
+        #expect(try await timers.claimDue(groupLimit: 4).inOrder == "a6")
     }
 
+    /// `starts`: what starts while `a1` waits for its retry, when that is due, and after it failed.
     @Test(arguments: BackEnd.allCases, [(1, ["", "a1", "a2"]), (2, ["a2", "a1", ""])])
     func `keep their turn for a retry under a limit of one, until they fail for good`(
         _ backEnd: BackEnd,
@@ -87,12 +88,16 @@ extension [Grant] {
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.setGrouped("a1 a2")
-        try await timers.end(timers.take(expected.limit, limit: 1), as: .failed, delay: .seconds(5))
-        let meanwhile = try await timers.take(expected.limit)
+        try await timers.end(
+            timers.claimDue(groupLimit: expected.limit, limit: 1),
+            as: .failed,
+            delay: .seconds(5)
+        )
+        let meanwhile = try await timers.claimDue(groupLimit: expected.limit)
         timers.fixture.advance(to: 5)
-        let retry = try await timers.take(expected.limit)
+        let retry = try await timers.claimDue(groupLimit: expected.limit)
         try await timers.end(retry, as: .failed)
-        let starts = try await [meanwhile, retry, timers.take(expected.limit)]
+        let starts = try await [meanwhile, retry, timers.claimDue(groupLimit: expected.limit)]
         #expect(starts.map(\.inOrder) == expected.starts)
     }
 
@@ -102,10 +107,13 @@ extension [Grant] {
     ) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 1])
         try await timers.setGrouped("a1 a2")
-        try await timers.end(timers.take(1), as: .failed, delay: .seconds(3_600))
-        #expect(try await timers.take(1).isEmpty)
+        try await timers.end(timers.claimDue(groupLimit: 1), as: .failed, delay: .seconds(3_600))
+        #expect(try await timers.claimDue(groupLimit: 1).isEmpty)
         timers.fixture.advance(to: 60)
-        #expect(try await (timers.take(2) + timers.take(2)).inOrder == "a2")
+        #expect(
+            try await (timers.claimDue(groupLimit: 2) + timers.claimDue(groupLimit: 2)).inOrder
+                == "a2"
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -114,7 +122,7 @@ extension [Grant] {
         for (second, key) in ["a1", "a2", "x", "a3"].enumerated() {
             try await timers.setGrouped(key, at: Int64(second))
         }
-        _ = try await timers.take(1)
+        _ = try await timers.claimDue(groupLimit: 1)
         let store = timers.fixture.other
         let summary = try #require(try await store.timerSummary().jobs[timers.uid])
         #expect(summary.counts == [.running: 1, .waiting: 3] && summary.hasGroups)
@@ -140,6 +148,7 @@ extension [Grant] {
         let log = GroupLog(limit: limit)
         try await withThrowingDiscardingTaskGroup { tasks in
             tasks.addTask {
+                // Two digits make the keys sort in the order in which they are set.
                 for number in 10..<10 + count {
                     try await timers.setGrouped(
                         groups.map { "\($0)\(number)" }.joined(separator: " ")

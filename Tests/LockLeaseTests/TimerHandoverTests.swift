@@ -33,7 +33,7 @@ import Vocabulary
         ]
         var freeAttempts: [Int] = []
         for (state, reason) in ends {
-            let grant = try #require(try await timers.take().first)
+            let grant = try #require(try await timers.claimDue().first)
             freeAttempts.append(grant.freeAttempts)
             try await finish(
                 timers,
@@ -44,6 +44,7 @@ import Vocabulary
             )
         }
         let timer = try await timers.timer()
+        // Each attempt is told how many earlier ones were postponed, and so used no retry.
         #expect(freeAttempts == [0, 1, 1, 2] && timer.state == .done)
         #expect(
             timer.attempts.map(\.results) == [[:], [:], [:], ["end": "=succeeded", "empty": ""]]
@@ -63,7 +64,7 @@ import Vocabulary
         ]
         let rest = [(RunState.returned, nil), (.succeeded, Reasons.endings.committedEarlier())]
         for (state, reason) in (isPostponedLast ? ends : ends.reversed()) + rest {
-            try await finish(timers, #require(try await timers.take().first), as: state, reason)
+            try await finish(timers, #require(try await timers.claimDue().first), as: state, reason)
         }
         #expect(try await timers.timer().state == state)
     }
@@ -71,7 +72,7 @@ import Vocabulary
     /// The identity of the work of one setting, after which the timer is forgotten.
     private func work(of setting: TimerSetting, _ timers: TimerFixture) async throws -> String {
         try await timers.change(.set(setting))
-        let grant = try #require(try await timers.take().first)
+        let grant = try #require(try await timers.claimDue().first)
         try await finish(timers, grant, as: .succeeded)
         _ = try await timers.order(.purge(.done, through: .endOfTime, limit: 1))
         return "\(grant.key.scheduledTime) \(grant.inputs[InputName.round] ?? "")"
@@ -85,6 +86,7 @@ import Vocabulary
         let first = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
         timers.fixture.advance(to: 60)
         let second = try await [work(of: row, timers), work(of: timers.setting(0), timers)]
+        // The two timers from the outbox row are the same work; each of the other two is new.
         #expect(first[0] == second[0] && Set(first + second).count == 3)
     }
 

@@ -15,11 +15,13 @@ import Vocabulary
             try await store.post([RunQuota(running: 200, starts: nil).write(for: "default")])
         }
         func oldest() async throws -> String? {
+            // The other uids are of no job, and sort before and after the real one.
             try await store.oldestRetriedTimers(of: [UID("a"), UID("b"), timers.uid, UID("z")])[
                 timers.uid
             ]?.id.key.text
         }
         try await timers.set("first")
+        // With `first`, these make 48 timers.
         try await timers.change(.set(timers.setting(1)), (1...47).map { "k\($0)" })
         timers.fixture.advance(to: 2)
         let grants = try await timers.claim(limit: 48).grants
@@ -53,6 +55,7 @@ import Vocabulary
         try await timers.set()
         timers.fixture.advance(to: 10)
         _ = try await timers.claim { $0.deadline = .seconds(1) }
+        // It expired at 10 s, and is kept for 60 s.
         for (second, result) in [(69, .kept), (70, .created)] as [(Int64, TimerResponse.Result)] {
             timers.fixture.advance(to: second)
             var setting = timers.setting(100)

@@ -6,7 +6,7 @@ import Vocabulary
 @Suite struct `The trace of a run` {
     private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowFixture {
         var flow = try await FlowFixture(backEnd, specs)
-        flow.snapshot.needsInputs = true
+        flow.claimContext.needsInputs = true
         return flow
     }
 
@@ -37,12 +37,13 @@ import Vocabulary
             "a": [:], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
         ]
         var flow = try await chain(backEnd, specs)
-        var grants = try await flow.tick("a")
+        // Four runs: `a`, a failed attempt of `b`, its retry, and `c`.
+        var grants = try await flow.claimScheduled("a")
         for state in [RunState.succeeded, .failed, .succeeded] {
             try await flow.end(grants.suffix(1), as: state)
-            grants += try await flow.take()
+            grants += try await flow.claimDue()
         }
-        let next = try await flow.tick("a", minute: 2)
+        let next = try await flow.claimScheduled("a", minute: 2)
         try await flow.put(["a": [:], "b": [:], "c": ["after": "b"]])
         let spans = try await spans(of: grants, flow)
         #expect(spans.map(\.run.trace) == grants.map(\.trace))
@@ -52,10 +53,10 @@ import Vocabulary
         #expect(next.map(\.trace.traceID) != [grants[0].trace.traceID])
 
         // A first job's claim reads no step.
-        flow.snapshot.needsInputs = false
+        flow.claimContext.needsInputs = false
         try await flow.end(grants.suffix(1))
         _ = try await flow.rerun("b", .always)
-        let again = try #require(try await flow.take("b").first)
+        let again = try #require(try await flow.claimDue("b").first)
         #expect(try await self.spans(of: [again], flow).map(\.run.trace) == [again.trace])
     }
 
@@ -63,13 +64,13 @@ import Vocabulary
     func `continues below the last shard, and past a mark`(_ backEnd: BackEnd) async throws {
         let specs: [String: Value] = ["a": ["shards": 2], "b": ["after": "a"], "c": ["after": "b"]]
         let flow = try await chain(backEnd, specs)
-        try await flow.tick("a")
-        let parts = try await flow.take()
+        try await flow.claimScheduled("a")
+        let parts = try await flow.claimDue()
         try await flow.end(parts.reversed())
-        let middle = try await flow.take()
+        let middle = try await flow.claimDue()
         try await flow.end(middle, as: .failed)
         _ = try await flow.mark("b")
-        let spans = try await spans(of: parts + middle + flow.take(), flow)
+        let spans = try await spans(of: parts + middle + flow.claimDue(), flow)
         #expect(spans.map(\.parent) == [nil, nil, parts[0].run, middle[0].run])
         #expect(Set(spans.map(\.run.trace.traceID)).count == 1)
     }
@@ -86,8 +87,9 @@ import Vocabulary
         try await set(0)
         var grants: [Grant] = []
         var spans: [RunSpan] = []
+        // An attempt, its retry, and the first attempt of the timer that replaces it meanwhile.
         for number in 0..<3 {
-            let grant = try #require(try await timers.take().first)
+            let grant = try #require(try await timers.claimDue().first)
             if number == 1 { try await set(1) }
             let end = Completion(
                 run: grant.run,
@@ -112,6 +114,6 @@ import Vocabulary
     func `differs for timers that are due together`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd)
         for key in ["x", "y"] { try await timers.set(key) }
-        #expect(Set(try await timers.take().map(\.trace.traceID)).count == 2)
+        #expect(Set(try await timers.claimDue().map(\.trace.traceID)).count == 2)
     }
 }

@@ -11,12 +11,13 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (session, job) = try await (fixture.session(), fixture.put())
         let position = try await fixture.store.eventHead()
-        try await fixture.finish(session, fixture.run(session, job), as: .failed)
-        _ = try await fixture.run(session, job, from: 60, at: 7_200)
+        try await fixture.finish(session, fixture.claimRun(session, job), as: .failed)
+        _ = try await fixture.claimRun(session, job, from: 60, at: 7_200)
         try await fixture.store.addUpRuns()
         _ = try await fixture.store.prune(
             fixture.store.retention(sparing: position, at: fixture.clock.now)
         )
+        // The claim and the end of the first run, and the claim of the second.
         #expect(try await fixture.store.events(after: position, limit: 10)?.count == 3)
     }
 
@@ -31,6 +32,7 @@ import Vocabulary
             settings.historyRetention = .zero
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
+        // Moves the position of a reader to the end: that of the notifier, or that of the totals.
         func readAll() async throws {
             guard isNotifier else { return try await fixture.store.addUpRuns() }
             let head = try await fixture.store.eventHead()
@@ -41,7 +43,7 @@ import Vocabulary
         try await readAll()
         let (session, job) = try await (fixture.session(), fixture.put())
         _ = try await fixture.other.examine()
-        try await fixture.finish(session, fixture.run(session, job), as: .failed)
+        try await fixture.finish(session, fixture.claimRun(session, job), as: .failed)
         _ = try await fixture.other.examine()
         #expect(try await fixture.store.events(after: position, limit: 10)?.count == 2)
         try await readAll()
@@ -51,7 +53,7 @@ import Vocabulary
         // A reader whose events are gone holds nothing up.
         let stale = #"{"commit":\#(position.commit),"epoch":\#(position.epoch)}"#
         let later = try await fixture.store.eventHead()
-        _ = try await fixture.run(session, job, from: 60, at: 7_200)
+        _ = try await fixture.claimRun(session, job, from: 60, at: 7_200)
         try await readAll()
         try await fixture.store.post([.put("local/courier", Array(stale.utf8))])
         _ = try await fixture.other.examine()

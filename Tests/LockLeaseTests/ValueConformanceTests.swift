@@ -4,7 +4,8 @@ import Vocabulary
 
 /// Guards against a value that is silently lost or changed between two steps.
 @Suite struct `A value in a chain` {
-    private func reading(_ names: String..., more: Value = [:]) -> Value {
+    /// The spec of a job that comes after `a`, and uses the results `names` of it.
+    private func follower(reading names: String..., more: Value = [:]) -> Value {
         let variables = zip(0..., names).map { ("V\($0)", Value.string("{{after.a.\($1)}}")) }
         let environment = Value.object(Dictionary(uniqueKeysWithValues: variables))
         return more.with(["after": "a", "shell": ["command": "true", "environment": environment]])
@@ -19,7 +20,7 @@ import Vocabulary
             backEnd,
             ["a": day, "b": ["after": "a"], "c": day.with(["after": "b"])]
         )
-        flow.snapshot.needsInputs = true
+        flow.claimContext.needsInputs = true
         var parameter = JobParameter()
         parameter.defaultValue = "all"
         let given = [InputName.parameter("day"): "monday"]
@@ -32,14 +33,14 @@ import Vocabulary
         )
         var seen: [[String: String]] = []
         for (name, state) in [("a", RunState.succeeded), ("b", .succeeded), ("c", .failed)] {
-            flow.snapshot.parameters = name == "b" ? [:] : ["day": parameter]
-            let grants = try await flow.take()
+            flow.claimContext.parameters = name == "b" ? [:] : ["day": parameter]
+            let grants = try await flow.claimDue()
             seen += grants.map(\.inputs)
             try await flow.end(grants, as: state)
         }
         let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
         _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
-        seen += try await flow.take().map(\.inputs)
+        seen += try await flow.claimDue().map(\.inputs)
         #expect(seen == [given, [:], given, given])
         #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
         #expect(try await flow.runs("b").map(\.values.startParameters) == [["day": "monday"]])
@@ -49,12 +50,12 @@ import Vocabulary
     func `that is too large is reported in its run and to the follower`(
         _ backEnd: BackEnd
     ) async throws {
-        var flow = try await FlowFixture(backEnd, ["a": [:], "b": reading("r1", "r5")])
-        flow.snapshot.needsInputs = true
+        var flow = try await FlowFixture(backEnd, ["a": [:], "b": follower(reading: "r1", "r5")])
+        flow.claimContext.needsInputs = true
         let long = String(repeating: "x", count: 900)
         let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
-        try await flow.end(flow.tick("a"), results, dropping: ["r5": .total])
-        let grant = try #require(try await flow.take().first)
+        try await flow.end(flow.claimScheduled("a"), results, dropping: ["r5": .total])
+        let grant = try #require(try await flow.claimDue().first)
         #expect(grant.inputs == ["after.a.r1": long] && grant.withheld == ["after.a.r5": .total])
         #expect(try await flow.runs("a").map(\.values.dropped) == [["r5": .total]])
     }
@@ -66,25 +67,25 @@ import Vocabulary
     ) async throws {
         var flow = try await FlowFixture(
             backEnd,
-            ["a": ["shards": 3], "b": reading("rows", "parts.rows")]
+            ["a": ["shards": 3], "b": follower(reading: "rows", "parts.rows")]
         )
-        flow.snapshot.needsInputs = true
-        try await flow.tick("a")
-        let parts = try await flow.take()
+        flow.claimContext.needsInputs = true
+        try await flow.claimScheduled("a")
+        let parts = try await flow.claimDue()
         for index in order { try await flow.end([parts[index]], ["rows": "\(index)\""]) }
         let wanted = ["after.a.rows": "2\"", "after.a.parts.rows": #"["0\"","1\"","2\""]"#]
-        #expect(try await flow.take().map(\.inputs) == [wanted])
+        #expect(try await flow.claimDue().map(\.inputs) == [wanted])
     }
 
     @Test func `of all shards is withheld as a whole when it is too long`() async throws {
         var flow = try await FlowFixture(
             .sqlite,
-            ["a": ["shards": 30], "b": reading("parts.rows")]
+            ["a": ["shards": 30], "b": follower(reading: "parts.rows")]
         )
-        flow.snapshot.needsInputs = true
-        try await flow.tick("a")
-        try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
-        let grant = try #require(try await flow.take().first)
+        flow.claimContext.needsInputs = true
+        try await flow.claimScheduled("a")
+        try await flow.end(flow.claimDue(), ["rows": String(repeating: "x", count: 1_000)])
+        let grant = try #require(try await flow.claimDue().first)
         #expect(grant.inputs.isEmpty && grant.withheld == ["after.a.parts.rows": .parts])
     }
 
@@ -94,12 +95,12 @@ import Vocabulary
         readers: Int
     ) async throws {
         var jobs: [String: Value] = ["a": ["shards": 16]]
-        for number in 1...readers { jobs["b\(number)"] = reading("parts.rows") }
+        for number in 1...readers { jobs["b\(number)"] = follower(reading: "parts.rows") }
         var flow = try await FlowFixture(backEnd, jobs)
-        flow.snapshot.needsInputs = true
-        try await flow.tick("a")
-        try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
-        let grant = try #require(try await flow.take("b1").first)
+        flow.claimContext.needsInputs = true
+        try await flow.claimScheduled("a")
+        try await flow.end(flow.claimDue(), ["rows": String(repeating: "x", count: 1_000)])
+        let grant = try #require(try await flow.claimDue("b1").first)
         #expect(grant.withheld == (readers == 16 ? [:] : ["after.a.parts.rows": .parts]))
         #expect(grant.inputs.count + grant.withheld.count == 1)
     }
@@ -111,11 +112,11 @@ import Vocabulary
     ) async throws {
         var flow = try await FlowFixture(
             backEnd,
-            ["a": ["shards": 3], "b": reading("parts.rows", "half")]
+            ["a": ["shards": 3], "b": follower(reading: "parts.rows", "half")]
         )
-        flow.snapshot.needsInputs = true
-        try await flow.tick("a")
-        let parts = try await flow.take()
+        flow.claimContext.needsInputs = true
+        try await flow.claimScheduled("a")
+        let parts = try await flow.claimDue()
         try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])
         for index in [0, 2] { try await flow.end([parts[index]], ["rows": "\(index)"]) }
         if isByHand {
@@ -123,9 +124,11 @@ import Vocabulary
             _ = try await flow.mark("a", ["rows": "1"])
         } else {
             _ = try await flow.rerun("a")
-            try await flow.end(flow.take(), ["rows": "1"])
+            try await flow.end(flow.claimDue(), ["rows": "1"])
         }
-        #expect(try await flow.take().map(\.inputs) == [["after.a.parts.rows": #"["0","1","2"]"#]])
+        #expect(
+            try await flow.claimDue().map(\.inputs) == [["after.a.parts.rows": #"["0","1","2"]"#]]
+        )
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -144,7 +147,7 @@ import Vocabulary
             posting: []
         )
         let instant = start.key.scheduledTime
-        let open = try await flow.take()
+        let open = try await flow.claimDue()
         _ = try await flow.fixture.other.applyFlowOrder(
             .kill(UID("uid-a"), instant, by: "ann"),
             posting: []
@@ -152,7 +155,7 @@ import Vocabulary
         try await flow.end(open, as: .killed)
         let mark = FlowOrder.Mark(UID("uid-b"), instant, as: .succeeded, RunID("M"), by: "ann")
         _ = try await flow.fixture.other.applyFlowOrder(.mark(mark), posting: [])
-        try await flow.take()
+        try await flow.claimDue()
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }
 
@@ -171,7 +174,7 @@ import Vocabulary
                 inputs: inputs,
                 posting: []
             )
-            try await flow.take()
+            try await flow.claimDue()
         }
         try await flow.fixture.expire(flow.session)
         let heir = try await flow.fixture.session("heir")

@@ -19,32 +19,33 @@ import Vocabulary
 
     @Test func `warns at 250 ms, stops claiming beyond 500 ms and resumes at 400 ms`() {
         var watch = ClockWatch()
-        func look(_ number: Int64?) -> ClockWatch.Update? {
+        // Two peers are both this many milliseconds ahead; with `nil` there are no peers.
+        func update(offset number: Int64?) -> ClockWatch.Update? {
             watch.update(among: number.map { ms($0, $0) } ?? [])
         }
-        #expect(look(nil) == nil && look(250) == nil)
-        #expect(look(-300) == .off(.milliseconds(-300)))
-        #expect(look(-400) == nil && look(500) == nil && !watch.isExcluded)
-        #expect(look(501) == .out(.milliseconds(501)) && watch.isExcluded)
-        #expect(look(401) == nil && watch.isExcluded)
-        #expect(look(400) == .back(.milliseconds(400)) && !watch.isExcluded)
-        #expect(look(0) == nil)
-        #expect(look(-2_000) == .out(.milliseconds(-2_000)))
+        #expect(update(offset: nil) == nil && update(offset: 250) == nil)
+        #expect(update(offset: -300) == .off(.milliseconds(-300)))
+        #expect(update(offset: -400) == nil && update(offset: 500) == nil && !watch.isExcluded)
+        #expect(update(offset: 501) == .out(.milliseconds(501)) && watch.isExcluded)
+        #expect(update(offset: 401) == nil && watch.isExcluded)
+        #expect(update(offset: 400) == .back(.milliseconds(400)) && !watch.isExcluded)
+        #expect(update(offset: 0) == nil)
+        #expect(update(offset: -2_000) == .out(.milliseconds(-2_000)))
         // Alone, it is as right as can be.
-        #expect(look(nil) == .back(.zero))
+        #expect(update(offset: nil) == .back(.zero))
     }
 
     @Test func `also distrusts the median clock if no majority of clocks agrees`() {
-        func news(_ others: [Duration]) -> ClockWatch.Update? {
+        func firstUpdate(_ others: [Duration]) -> ClockWatch.Update? {
             var watch = ClockWatch()
             return watch.update(among: others)
         }
         // An hour behind, between one that is right and one that is a day behind.
-        #expect(news(ms(3_600_000, -86_400_000)) == .split(.zero))
-        #expect(news(ms(-3_600_000, -90_000_000)) == .split(.milliseconds(-3_600_000)))
-        #expect(news(ms(10, -86_400_000)) == nil)
-        #expect(news(ms(-5_000, 5_000, 20)) == .split(.milliseconds(10)))
-        #expect(news(ms(900)) == .off(.milliseconds(450)))
+        #expect(firstUpdate(ms(3_600_000, -86_400_000)) == .split(.zero))
+        #expect(firstUpdate(ms(-3_600_000, -90_000_000)) == .split(.milliseconds(-3_600_000)))
+        #expect(firstUpdate(ms(10, -86_400_000)) == nil)
+        #expect(firstUpdate(ms(-5_000, 5_000, 20)) == .split(.milliseconds(10)))
+        #expect(firstUpdate(ms(900)) == .off(.milliseconds(450)))
         var watch = ClockWatch()
         #expect(watch.update(among: ms(3_600_000, -86_400_000)) != nil && watch.isExcluded)
         #expect(watch.isSplit)

@@ -7,36 +7,44 @@ import Vocabulary
 @testable import Scheduler
 
 /// Calendars in the scheduler: which instants there are, and what a claim says of them.
+///
+/// `at` hands a node an event at that second, and returns its actions as text. By default a job is
+/// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
+/// 10; `wake 11` asks to be woken then.
 @Suite struct `A job with calendars` {
     private let uid = UID("job")
     private let name = ObjectKey(tenant: "t", kind: .calendar, name: "c")
 
     /// All days, or none.
-    private func day(_ isIn: Bool) -> DayCalendar {
-        DayCalendar(weekdays: isIn ? 0b111_1111 : 0)
+    private func days(_ hasAllDays: Bool) -> DayCalendar {
+        DayCalendar(weekdays: hasAllDays ? 0b111_1111 : 0)
     }
 
     private func calendar(
         _ name: String = "c",
-        isIn: Bool,
+        hasAllDays: Bool,
         revision: UInt64,
-        eras: [(isIn: Bool, until: Double)] = [],
+        eras: [(hasAllDays: Bool, until: Double)] = [],
         since: Double = -100
     ) -> CalendarEntry {
         CalendarEntry(
             name: ObjectKey(tenant: "t", kind: .calendar, name: name),
             revision: Revision(epoch: 1, sequence: revision),
-            digest: Digest(high: revision, low: isIn ? 1 : 0),
+            digest: Digest(high: revision, low: hasAllDays ? 1 : 0),
             calendar: DatedCalendar(
-                current: day(isIn),
+                current: days(hasAllDays),
                 eras: eras.map {
-                    DatedCalendar.Era(calendar: day($0.isIn), until: Transcript.instant($0.until))
+                    DatedCalendar.Era(
+                        calendar: days($0.hasAllDays),
+                        until: Transcript.instant($0.until)
+                    )
                 },
                 since: Transcript.instant(since)
             )
         )
     }
 
+    /// A job that excludes the calendars `names`, and so is not due while one of them has all days.
     private func entry(_ uid: String = "job", except names: String...) -> JobEntry {
         Transcript.entry(uid) { $0.spec.rules.calendar = CalendarUse(except: names) }
     }
@@ -45,7 +53,7 @@ import Vocabulary
         for isCalendarFirst in [true, false] {
             var node = Transcript.node()
             let events: [SchedulerEvent] = [
-                .calendars([calendar(isIn: false, revision: 3)]), .put([entry(except: "c")]),
+                .calendars([calendar(hasAllDays: false, revision: 3)]), .put([entry(except: "c")]),
             ]
             let ordered = isCalendarFirst ? events : Array(events.reversed())
             for event in ordered { _ = node.at(1, event) }
@@ -65,7 +73,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached) == "")
         #expect(node.machine.status.unreadable == [uid: "there is no calendar c"])
         // It came at 12: before that there was nothing to go by, so nothing was due.
-        let line = node.at(15, .calendars([calendar(isIn: false, revision: 3, since: 12)]))
+        let line = node.at(15, .calendars([calendar(hasAllDays: false, revision: 3, since: 12)]))
         #expect(line == "claim c1: job 1→12; wake 16")
         #expect(node.machine.status.unreadable.isEmpty)
         #expect(node.at(15.01, won: "c1") == "settle 12; wake 20")
@@ -75,17 +83,17 @@ import Vocabulary
 
     @Test func `stops and resumes with its calendar, and earlier due times stay due`() {
         var node = Transcript.node()
-        _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
+        _ = node.at(1, .calendars([calendar(hasAllDays: false, revision: 3)]))
         _ = node.at(1, .put([entry(except: "c")]))
         _ = node.at(10, .deadlineReached)
         _ = node.at(10.01, won: "c1")
         // Taken out from 24 on: 20 was due before that, and is claimed as of then.
-        let closed = calendar(isIn: true, revision: 4, eras: [(false, 24)])
+        let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 24)])
         #expect(node.at(24, .calendars([closed])) == "claim c2: job 10→24 +20; wake 25")
         #expect(node.at(24.01, won: "c2") == "start job 20; settle 24")
         #expect(node.at(50, .deadlineReached) == "")
         // Back from 55 on: 30, 40 and 50 were out and stay so.
-        let open = calendar(isIn: false, revision: 5, eras: [(false, 24), (true, 55)])
+        let open = calendar(hasAllDays: false, revision: 5, eras: [(false, 24), (true, 55)])
         #expect(node.at(55, .calendars([open])) == "claim c3: job 24→55; wake 56")
         #expect(node.at(55.01, won: "c3") == "settle 55; wake 60")
         #expect(node.at(60, .deadlineReached).hasPrefix("claim c4: job 55→60 +60"))
@@ -93,13 +101,13 @@ import Vocabulary
 
     @Test func `tries again under the newer calendar when the store calls its claim stale`() {
         var node = Transcript.node()
-        _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
+        _ = node.at(1, .calendars([calendar(hasAllDays: false, revision: 3)]))
         _ = node.at(1, .put([entry(except: "c")]))
         _ = node.at(10, .deadlineReached)
         let newer = Revision(epoch: 1, sequence: 4)
         let stale = node.at(10.01, won: "c1") { _ in [.stale(current: newer)] }
         #expect(stale.hasPrefix("refresh job"))
-        let closed = calendar(isIn: true, revision: 4, eras: [(false, 9)])
+        let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 9)])
         #expect(node.at(10.1, .calendars([closed])) == "read job; wake 11.100")
         #expect(
             node.at(10.2, .cursors([uid: Transcript.instant(1)]))
@@ -110,10 +118,10 @@ import Vocabulary
 
     @Test func `does not wait after a response that predates the calendar's change`() {
         var node = Transcript.node()
-        _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
+        _ = node.at(1, .calendars([calendar(hasAllDays: false, revision: 3)]))
         _ = node.at(1, .put([entry(except: "c")]))
         _ = node.at(10, .deadlineReached)
-        let closed = calendar(isIn: true, revision: 4, eras: [(false, 9)])
+        let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 9)])
         _ = node.at(10.01, .calendars([closed]))
         let stale = node.at(10.02, won: "c1") { _ in [.stale(current: closed.revision)] }
         #expect(stale == "read job; wake 11.020")
@@ -122,17 +130,17 @@ import Vocabulary
     @Test func `an older or equal revision of a calendar changes nothing`() {
         var node = Transcript.node()
         _ = node.at(1, .put([entry(except: "c")]))
-        _ = node.at(1, .calendars([calendar(isIn: false, revision: 3)]))
-        _ = node.at(2, .calendars([calendar(isIn: true, revision: 3)]))
-        _ = node.at(3, .calendars([calendar(isIn: true, revision: 2)]))
+        _ = node.at(1, .calendars([calendar(hasAllDays: false, revision: 3)]))
+        _ = node.at(2, .calendars([calendar(hasAllDays: true, revision: 3)]))
+        _ = node.at(3, .calendars([calendar(hasAllDays: true, revision: 2)]))
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
     }
 
     @Test func `adopts the restored state of a calendar after a rollback`() {
         var node = Transcript.node()
-        _ = node.at(1, .loadCalendars([calendar(isIn: true, revision: 7)]))
+        _ = node.at(1, .loadCalendars([calendar(hasAllDays: true, revision: 7)]))
         _ = node.at(1, .put([entry(except: "c")]))
-        let restored = calendar(isIn: false, revision: 3)
+        let restored = calendar(hasAllDays: false, revision: 3)
         _ = node.at(2, .loadCalendars([restored]))
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
         #expect(
@@ -145,7 +153,7 @@ import Vocabulary
 
     @Test func `a calendar change recompiles the schedules of its own jobs only`() {
         var table = CalendarTable()
-        _ = table.put(calendar("c", isIn: false, revision: 1))
+        _ = table.put(calendar("c", hasAllDays: false, revision: 1))
         for plan in 0..<10 {
             let names = plan < 3 ? ["c"] : ["d", "e"]
             table.record(
@@ -163,8 +171,8 @@ import Vocabulary
 
     @Test func `schedules share calendar days, which are freed with the last schedule`() {
         var node = Transcript.node()
-        _ = node.at(1, .calendars([calendar("c", isIn: false, revision: 3)]))
-        _ = node.at(1, .calendars([calendar("d", isIn: false, revision: 4)]))
+        _ = node.at(1, .calendars([calendar("c", hasAllDays: false, revision: 3)]))
+        _ = node.at(1, .calendars([calendar("d", hasAllDays: false, revision: 4)]))
         let jobs = (0..<20).map { index in
             Transcript.entry("job\(index)", every: 10 + index % 4) {
                 $0.spec.rules.calendar = CalendarUse(except: index < 10 ? ["c"] : ["d"])
@@ -172,9 +180,13 @@ import Vocabulary
         }
         _ = node.at(1, .put(jobs))
         #expect(node.machine.ruleCount == 2)
+        // Four periods with each of two calendars.
         #expect(node.machine.status.schedules == 8)
         // Each piece of a calendar's past is a rule of its own.
-        _ = node.at(2, .calendars([calendar("c", isIn: true, revision: 5, eras: [(false, 2)])]))
+        _ = node.at(
+            2,
+            .calendars([calendar("c", hasAllDays: true, revision: 5, eras: [(false, 2)])])
+        )
         #expect(node.machine.ruleCount == 3)
         _ = node.at(3, .removed(jobs.map(\.uid)))
         #expect(node.machine.ruleCount == 0)

@@ -4,6 +4,10 @@ import Testing
 import Vocabulary
 
 /// Missed runs: the rate at which they are caught up, and what happens after a day's suspend.
+///
+/// `at` hands a node an event at that second, and returns its actions as text. By default a job is
+/// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
+/// 10; `wake 11` asks to be woken then. `-1..80×8` skips eight times, and `!` marks a catch-up.
 @Suite struct `Catching up` {
     private func settings(rate: Int) -> SchedulerSettings {
         var settings = SchedulerSettings()
@@ -70,6 +74,7 @@ import Vocabulary
         let uid = UID("job")
         let names = (0..<2).map { NodeName("node-\($0)") }
         let ranked = VirtualShard(of: uid).ranked(names)
+        // The second-ranked node, which has seen the missed times and waits a minute for the first.
         func second() -> Transcript {
             var second = Transcript.node(1, of: 2)
             let all = Transcript.entry(created: -500) { $0.spec.misfire = .all(limit: 3) }
@@ -107,14 +112,14 @@ import Vocabulary
         _ = node.at(1, .put([Transcript.entry()]))
         _ = node.at(10, .deadlineReached)
         _ = node.at(10.02, won: "c1")
-        node.step = .seconds(3_600)
+        node.clockOffset = .seconds(3_600)
         // Once it has had the time to be compared with the others'.
         #expect(!node.at(15, .deadlineReached).contains("claim"))
         _ = node.at(20, .deadlineReached)
         let line = node.at(20.01, .cursors([UID("job"): time(10)]))
         #expect(line.hasPrefix("claim c2: job 10→3620 -10..3610×360 misfire +3620"), "\(line)")
         _ = node.at(20.02, won: "c2")
-        node.step = .zero
+        node.clockOffset = .zero
         #expect(!node.at(25, .deadlineReached).contains("claim"))
         #expect(node.at(3_609, .deadlineReached) == "wake 3630")
     }
@@ -149,11 +154,11 @@ import Vocabulary
     @Test(arguments: [1, 3])
     func `gives a verdict to every scheduled time of a day-long suspend`(_ nodes: Int) {
         var fleet = Fleet(nodes: nodes, seed: 11)
-        for (number, sleeper) in Self.suspendCases.enumerated() {
+        for (number, expected) in Self.suspendCases.enumerated() {
             fleet.edit(UID("hourly-\(number)"), period: 3_600, isPaused: false) {
-                $0.misfire = sleeper.misfire
-                $0.storeLoss = sleeper.storeLoss
-                $0.catchUpWindow = sleeper.window
+                $0.misfire = expected.misfire
+                $0.storeLoss = expected.storeLoss
+                $0.catchUpWindow = expected.window
             }
         }
         fleet.edit(UID("minutely"), period: 60, isPaused: false) {
@@ -165,17 +170,17 @@ import Vocabulary
         fleet.run(until: day + 5_000)
         #expect(fleet.starts.isEmpty)
         fleet.run(until: day + 300_000)
-        for (number, sleeper) in Self.suspendCases.enumerated() {
+        for (number, expected) in Self.suspendCases.enumerated() {
             let row = fleet.store.jobs[UID("hourly-\(number)")]
             let runs = row?.runs.count ?? 0
             var skips: [SkipReason: Int] = [:]
             for range in row?.skips ?? [] { skips[range.reason, default: 0] += range.count }
-            #expect(runs == sleeper.runs && skips == sleeper.skips, "\(sleeper)")
+            #expect(runs == expected.runs && skips == expected.skips, "\(expected)")
         }
         let minutely = fleet.store.jobs[UID("minutely")]
         #expect((minutely?.runs.count ?? 0) >= 1_440 && minutely?.skips.isEmpty == true)
-        let spread = fleet.lateness.count
-        #expect(fleet.starts.count == spread && fleet.starts.values.allSatisfy { $0 == 1 })
+        let startCount = fleet.lateness.count
+        #expect(fleet.starts.count == startCount && fleet.starts.values.allSatisfy { $0 == 1 })
         #expect(fleet.violations + fleet.store.faults == [])
         #expect(Judge.faults(in: fleet) == [])
     }

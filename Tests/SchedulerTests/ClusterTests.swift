@@ -23,6 +23,7 @@ import Vocabulary
         }
         try await cluster.run(through: 120_000)
         #expect(cluster.starts.values.allSatisfy { $0 == 1 })
+        // Each of the 20 jobs is due every ten seconds, so at least 11 times in two minutes.
         #expect(cluster.starts.count >= 20 * 11)
         let worst = try #require(cluster.lateness.max())
         #expect(worst <= 60, "worst lateness \(worst) ms")
@@ -92,6 +93,7 @@ import Vocabulary
         where entry.revision.sequence > 1 || entry.name.name != "job-0" {
             let cursor = try #require(cursors[uid])
             #expect(
+                // The longest schedule is due every 20 s.
                 cursor.duration(to: Instant(unixMilliseconds: cluster.now)) < .seconds(22),
                 "seed \(seed): \(entry.name) stands still at \(cursor)"
             )
@@ -106,6 +108,7 @@ import Vocabulary
                 limit: 10_000
             )
             let skipped = skips.reduce(0) { $0 + $1.count }
+            // This job's schedule was edited, so its present one does not give all its times.
             guard entry.name.name != "job-0" else { continue }
             let due = try instants(of: entry, through: cursor)
             for instant in due {

@@ -22,7 +22,8 @@ import Vocabulary
         return spec
     }
 
-    private func lines(_ members: [Candidate], _ spec: JobSpec) -> [String] {
+    /// For each node in order of name: `in` if it may run the job, and otherwise why not.
+    private func verdicts(_ members: [Candidate], _ spec: JobSpec) -> [String] {
         Eligibility.order(of: members, for: spec, in: shard)
             .sorted { $0.name < $1.name }
             .map { "\($0.name.text): \($0.obstacle.map { "\($0)" } ?? "in")" }
@@ -33,13 +34,13 @@ import Vocabulary
     @Test func `excludes nodes that lack the job's time zone, even if none is left`() {
         let one = members { $0[1].missingZones = ["Asia/Tokyo", "GB"] }
         let lack = "has no time zone Asia/Tokyo: install tzdata, and tzdata-legacy for old names"
-        #expect(lines(one, spec(zoned)) == ["a: in", "b: \(lack)", "c: in", "d: in"])
-        #expect(lines(one, spec()) == ["a: in", "b: in", "c: in", "d: in"])
+        #expect(verdicts(one, spec(zoned)) == ["a: in", "b: \(lack)", "c: in", "d: in"])
+        #expect(verdicts(one, spec()) == ["a: in", "b: in", "c: in", "d: in"])
         let all = members { members in
             for index in members.indices { members[index].missingZones = ["US/Pacific"] }
         }
         let old = "has no time zone US/Pacific: install tzdata-legacy"
-        let found = lines(all, spec { $0.timeZone = "US/Pacific" })
+        let found = verdicts(all, spec { $0.timeZone = "US/Pacific" })
         #expect(found == ["a", "b", "c", "d"].map { "\($0): \(old)" })
     }
 
@@ -49,12 +50,12 @@ import Vocabulary
             $0[1].tags[ServedTenants.tag] = "default/eu,shop"
         }
         let other = "b: does not serve the tenant default"
-        #expect(lines(some, spec()) == ["a: in", other, "c: in", "d: in"])
-        #expect(lines([some[1]], spec()) == [other])
+        #expect(verdicts(some, spec()) == ["a: in", other, "c: in", "d: in"])
+        #expect(verdicts([some[1]], spec()) == [other])
     }
 
     @Test func `excludes draining nodes and nodes that the job does not allow`() {
-        let found = lines(
+        let found = verdicts(
             members {
                 $0[0].tags = ["disk": "ssd"]
                 $0[1].tags = ["disk": "ssd"]
@@ -81,31 +82,33 @@ import Vocabulary
             $0[1].isStale = true
         }
         #expect(
-            lines(doubtful, spec()) == [
+            verdicts(doubtful, spec()) == [
                 "a: its clock is off by 2s100ms", "b: its job list is out of date", "c: in",
                 "d: in",
             ]
         )
         let only = spec { $0.selector.nodes = [names[0]] }
-        #expect(lines(doubtful, only).first == "a: in")
+        #expect(verdicts(doubtful, only).first == "a: in")
         let all = members { for index in $0.indices { $0[index].isClockSkewed = true } }
-        #expect(lines(all, spec()) == ["a: in", "b: in", "c: in", "d: in"])
+        #expect(verdicts(all, spec()) == ["a: in", "b: in", "c: in", "d: in"])
         // A good clock with an old list is better than the other way round.
         let either = spec { $0.selector.nodes = [names[0], names[1]] }
-        #expect(lines(doubtful, either)[1] == "b: in")
+        #expect(verdicts(doubtful, either)[1] == "b: in")
     }
 
     @Test func `excludes nodes with an unresponsive runner, even if none is left`() {
         let silent = members { $0[0].isRunnerUnresponsive = true }
         let only = spec { $0.selector.nodes = [names[0]] }
-        #expect(lines(silent, only).first == "a: its runner is not responding")
+        #expect(verdicts(silent, only).first == "a: its runner is not responding")
     }
 
     @Test func `uses a single release of time zone data for jobs with a zone`() {
         let mixed = members { $0[0].zoneData = "2026b" }
-        #expect(lines(mixed, spec(zoned))[0] == "a: has tzdata 2026b, but the cluster uses 2026a")
-        #expect(lines(mixed, spec())[0] == "a: in")
-        // Nobody whom the job admits has what most have: then what most of these have.
+        #expect(
+            verdicts(mixed, spec(zoned))[0] == "a: has tzdata 2026b, but the cluster uses 2026a"
+        )
+        #expect(verdicts(mixed, spec())[0] == "a: in")
+        // No node that the job allows has the cluster's commonest release, so theirs decides.
         let split = members {
             $0[0].zoneData = "2026b"
             $0[1].zoneData = "2026b"
@@ -119,33 +122,34 @@ import Vocabulary
             $0.selector.nodes = [names[0], names[1], names[2]]
         }
         #expect(
-            lines(split, few).prefix(3) == [
+            verdicts(split, few).prefix(3) == [
                 "a: in", "b: in", "c: has tzdata 2025z, but the cluster uses 2026b",
             ]
         )
         let silent = members { $0[3].zoneData = nil }
-        #expect(lines(silent, spec(zoned))[3] == "d: in")
+        #expect(verdicts(silent, spec(zoned))[3] == "d: in")
         // Of equally many, the newest.
         let halves = members {
             $0[0].zoneData = "2026b"
             $0[1].zoneData = "2026b"
         }
-        #expect(lines(halves, spec(zoned)).prefix(2) == ["a: in", "b: in"])
+        #expect(verdicts(halves, spec(zoned)).prefix(2) == ["a: in", "b: in"])
     }
 
     @Test func `a job that names its node goes to no other node`() {
         let pinned = spec { $0.route = .node(names[2]) }
         let away = members { $0.remove(at: 2) }
-        #expect(lines(members(), pinned)[2] == "c: in")
-        #expect(lines(away, pinned).allSatisfy { $0.hasSuffix("the job's route pins it to c") })
+        #expect(verdicts(members(), pinned)[2] == "c: in")
+        #expect(verdicts(away, pinned).allSatisfy { $0.hasSuffix("the job's route pins it to c") })
         let doubtful = members {
             $0[2].isClockSkewed = true
             $0[2].isStale = true
         }
-        #expect(lines(doubtful, pinned)[2] == "c: in")
+        #expect(verdicts(doubtful, pinned)[2] == "c: in")
     }
 
     @Test func `each route ranks the nodes deterministically`() {
+        // The order of the route `spread`, which the other routes rearrange.
         let plain = shard.ranked(names)
         func order(_ members: [Candidate], _ question: RouteContext) -> [NodeName] {
             shard.ranked(members, under: question)
@@ -172,7 +176,7 @@ import Vocabulary
             let second = $0.firstIndex { $0.name == plain[1] } ?? 0
             $0[second].running = 7
         }
-        // Seven of 64 are as good as none; half of them are not.
+        // A node with 7 of 64 slots in use ranks as idle; one with 32 goes last.
         let least = order(busy, RouteContext(route: .leastLoaded))
         #expect(least == [plain[1], plain[2], plain[3], plain[0]])
     }

@@ -11,7 +11,8 @@ import Vocabulary
 
         var jobs = JobTable()
         var queue = FireQueue()
-        /// When each slot is due, and whether it was filed rather than called for.
+        /// When each slot is due, and whether it was filed in a second's list rather than set as an
+        /// alarm.
         var model: [JobSlot: (at: Instant, isFiled: Bool)] = [:]
 
         init() {
@@ -35,9 +36,9 @@ import Vocabulary
             model[slot] = nil
         }
 
-        mutating func file(_ slot: JobSlot, in spot: inout FireQueue.BucketRef) {
+        mutating func file(_ slot: JobSlot, in bucket: inout FireQueue.BucketRef) {
             var record = jobs[record: slot]
-            queue.file(slot, &record, in: &spot, &jobs)
+            queue.file(slot, &record, in: &bucket, &jobs)
             jobs[record: slot] = record
         }
 
@@ -71,6 +72,7 @@ import Vocabulary
                     #expect(first?.slot == expected?.key, "seed \(seed)")
                     #expect(first?.at == expected?.value.at, "seed \(seed)")
                     if let first { pair.remove(first.slot) }
+                // 2 sets an alarm, 3 files at a whole second, and 4 files at any part of a second.
                 case let kind:
                     let whole = Int64.random(in: -5..<30, using: &random) * 1_000
                     let rest = Int64.random(in: 0..<3, using: &random) * 333
@@ -98,11 +100,11 @@ import Vocabulary
 
     @Test func `inserts correctly after a list was reused for another time`() {
         var pair = Pair()
-        var spot = pair.queue.bucketRef(at: Instant(unixMilliseconds: 5_250))
-        for slot in [3, 7] { pair.file(slot, in: &spot) }
+        var bucket = pair.queue.bucketRef(at: Instant(unixMilliseconds: 5_250))
+        for slot in [3, 7] { pair.file(slot, in: &bucket) }
         for slot in [3, 7] { pair.queue.remove(slot, &pair.jobs) }
         pair.set(4, at: Instant(unixSeconds: 9), isFiled: true)
-        for slot in [7, 3] { pair.file(slot, in: &spot) }
+        for slot in [7, 3] { pair.file(slot, in: &bucket) }
         #expect(pair.queue.first(pair.jobs)?.at == Instant(unixMilliseconds: 5_250))
         #expect(pair.queue.takeList(&pair.jobs)?.slots.sorted() == [3, 7])
         #expect(pair.queue.takeList(&pair.jobs)?.slots == [4])
@@ -114,10 +116,10 @@ import Vocabulary
     func `inserts correctly after a list was removed`(milliseconds: Int64) {
         var pair = Pair()
         let instant = Instant(unixMilliseconds: milliseconds)
-        var spot = pair.queue.bucketRef(at: instant)
-        pair.file(3, in: &spot)
+        var bucket = pair.queue.bucketRef(at: instant)
+        pair.file(3, in: &bucket)
         pair.queue.remove(3, &pair.jobs)
-        for slot in [7, 4] { pair.file(slot, in: &spot) }
+        for slot in [7, 4] { pair.file(slot, in: &bucket) }
         #expect(pair.queue.first(pair.jobs)?.at == instant)
         #expect(pair.queue.takeList(&pair.jobs)?.slots.sorted() == [4, 7])
         #expect(pair.queue.first(pair.jobs) == nil)

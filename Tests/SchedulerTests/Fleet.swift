@@ -32,8 +32,10 @@ struct Fleet {
         /// It is paused until then, and its messages wait.
         var stalledUntil: Int64 = 0
         var offset: Int64 = 0
+        /// How many runs it has started and not finished.
         var open = 0
         var known: [UID: Revision] = [:]
+        /// The jobs of each claim that is in flight.
         var claiming: [RequestID: [UID]] = [:]
         /// Of these, those that the store may have taken: a refused repetition settles nothing.
         var unsettled: Set<RequestID> = []
@@ -113,6 +115,7 @@ struct Fleet {
         )
     }
 
+    /// Sends a new or restarted node all that it needs to begin.
     private mutating func welcome(_ index: Int) {
         announceMembers(within: 5)
         for uid in store.jobs.keys.sorted() { send(to: index, within: 20, .put(uid)) }
@@ -208,7 +211,8 @@ struct Fleet {
         anyLife: Bool = false,
         _ message: Message
     ) {
-        let life = anyLife ? nil : node < nodes.count ? nodes[node].life : 0
+        let currentLife = node < nodes.count ? nodes[node].life : 0
+        let life = anyLife ? nil : currentLife
         queue.add(Envelope(node: node, life: life, message: message), at: now + max(delay, 0))
     }
 
@@ -316,8 +320,11 @@ struct Fleet {
         from index: Int
     ) {
         let dice = Int.random(in: 0..<100, using: &random)
+        // The faults take consecutive ranges of `dice`. In an outage, half of the claims are
+        // refused.
         let lost = faults.refused + faults.unknownBefore
-        if dice < faults.refused || (isStoreAway && dice < 50) {
+        let isRefusedByOutage = isStoreAway && dice < 50
+        if dice < faults.refused || isRefusedByOutage {
             return send(to: index, within: 20, .event(.claimRefused(id)))
         }
         if dice < lost || isStoreAway {
@@ -384,7 +391,7 @@ struct Fleet {
         if wakes > 1 || claims > 1 { violations.append("\(wakes) wakes, \(claims) claims") }
     }
 
-    /// What may never leave a machine, whatever the store would say to it.
+    /// Checks the rules that a claim must obey when it is sent, whatever the store would answer.
     private mutating func inspect(
         _ id: RequestID,
         _ items: [ClaimItem],

@@ -21,6 +21,7 @@ import Vocabulary
         fleet.lateness = []
         fleet.run(until: 65_000)
         let ran = fleet.starts.count - runs
+        // Ten jobs of each period are due 10 × (60 + 30 + 12 + 6) = 1,080 times in a minute.
         #expect(ran >= 1_070)
         let writes = fleet.store.wins - wins + fleet.store.losses - losses
         #expect(Double(writes) <= 1.2 * Double(ran), "\(writes) writes for \(ran) runs")
@@ -39,6 +40,7 @@ import Vocabulary
         fleet.run(until: 60_000)
         fleet.wakes = 0
         fleet.run(until: 120_000)
+        // Three nodes for 60 seconds.
         #expect(fleet.wakes == 3 * 60)
     }
 
@@ -50,6 +52,7 @@ import Vocabulary
             fleet.lateness = []
             fleet.run(until: 9_500)
             #expect((fleet.lateness.max() ?? .max) < 1_000, "seed \(seed)")
+            // Each job is due five times in this span; the last time may not have started yet.
             let due = 24 * 5
             #expect(fleet.lateness.count >= due - 24, "seed \(seed): \(fleet.lateness.count)")
             #expect(fleet.starts.values.allSatisfy { $0 == 1 }, "seed \(seed)")
@@ -148,7 +151,11 @@ import Vocabulary
                 fleet.stall(Int(draw(0...Int64(fleet.nodes.count - 1))), for: draw(100...20_000))
             case 1...4: change(&fleet, Int(draw(0...5)), &random)
             case 5:
-                jump(&fleet, Int(draw(0...Int64(fleet.nodes.count - 1))), draw(-40_000...40_000))
+                setClockOffset(
+                    &fleet,
+                    Int(draw(0...Int64(fleet.nodes.count - 1))),
+                    draw(-40_000...40_000)
+                )
             default: break
             }
         }
@@ -158,7 +165,7 @@ import Vocabulary
         return fleet
     }
 
-    private func jump(_ fleet: inout Fleet, _ index: Int, _ offset: Int64) {
+    private func setClockOffset(_ fleet: inout Fleet, _ index: Int, _ offset: Int64) {
         fleet.nodes[index].offset = offset
     }
 

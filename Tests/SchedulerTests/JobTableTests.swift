@@ -5,7 +5,9 @@ import Vocabulary
 @testable import Scheduler
 
 @Suite struct `The table of jobs` {
-    /// Of even numbers, uids whose keys have all the same hash.
+    /// A uid for `number`.
+    ///
+    /// Those of odd numbers all have the same low half.
     private func uid(_ number: UInt64) -> UID {
         let low = number % 2 == 0 ? number : 1
         return UID(Digest(high: SeededGenerator.mixed(number), low: low).description)
@@ -35,10 +37,13 @@ import Vocabulary
                     Issue.record("seed \(seed): there was no slot")
                     return
                 }
-                let entry = (slot, revision(&random), state(&random), plan(&random))
-                table.setPlan(of: slot, to: entry.3)
-                table.setRevision(of: slot, to: entry.1)
-                table[slot] = entry.2
+                let entry = (
+                    slot: slot, revision: revision(&random), state: state(&random),
+                    plan: plan(&random)
+                )
+                table.setPlan(of: slot, to: entry.plan)
+                table.setRevision(of: slot, to: entry.revision)
+                table[slot] = entry.state
                 model[uid] = entry
             }
             #expect(table.count == model.count, "seed \(seed)")

@@ -15,6 +15,7 @@ import Vocabulary
         )
         let later = Instant(unixSeconds: 9 * 86_400)
         #expect(timeline.next(after: Instant(unixSeconds: 86_400)) == nil)
+        // It returns the time that was asked about, not the last day on which the job ran.
         #expect(timeline.newest(dueBeforeJitterBy: later, createdAt: nil) == later)
     }
 }

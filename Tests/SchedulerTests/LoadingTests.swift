@@ -7,6 +7,10 @@ import Vocabulary
 @testable import Scheduler
 
 /// A whole list by columns, and what is held of it.
+///
+/// `at` hands a node an event at that second, and returns its actions as text. By default a job is
+/// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
+/// 10; `wake 11` asks to be woken then.
 @Suite struct `Loading a list` {
     private func uid(_ number: Int) -> UID {
         UID(Digest(high: SeededGenerator.mixed(UInt64(number)), low: 7).description)
@@ -62,7 +66,7 @@ import Vocabulary
     }
 
     /// Everything that comes out of a node while it claims for a minute and wins all.
-    private func story(_ events: [SchedulerEvent], readAt cursor: Double) -> [String] {
+    private func transcript(of events: [SchedulerEvent], readAt cursor: Double) -> [String] {
         var node = Transcript.node(slots: 1_000)
         var lines: [String] = []
         var claims = 0
@@ -93,14 +97,17 @@ import Vocabulary
     @Test func `is equivalent to adding each job separately`() {
         for seed in UInt64(1)...5 {
             let entries = entries(60, seed: seed)
-            let told = story([.put(entries)], readAt: -100)
-            #expect(told.contains { $0.contains("start") })
-            #expect(story([.load(page(entries))], readAt: -100) == told, "seed \(seed)")
+            let oneByOne = transcript(of: [.put(entries)], readAt: -100)
+            #expect(oneByOne.contains { $0.contains("start") })
+            #expect(
+                transcript(of: [.load(page(entries))], readAt: -100) == oneByOne,
+                "seed \(seed)"
+            )
             let halves = [
                 page(Array(entries[..<30]), isLast: false),
                 page(Array(entries[30...]), isFirst: false, from: 30),
             ]
-            #expect(Set(story(halves.map { .load($0) }, readAt: -100)).count > 10)
+            #expect(Set(transcript(of: halves.map { .load($0) }, readAt: -100)).count > 10)
         }
     }
 
@@ -116,16 +123,20 @@ import Vocabulary
                     return copy
                 }
             }
-            var (told, loaded) = (Transcript.node(), Transcript.node())
+            var (oneByOne, loaded) = (Transcript.node(), Transcript.node())
             func compare(_ time: Double, _ put: SchedulerEvent, _ load: SchedulerEvent) {
-                #expect(told.at(time, put) == loaded.at(time, load), "seed \(seed) at \(time)")
-                #expect(standing(of: told) == standing(of: loaded), "seed \(seed) at \(time)")
+                #expect(oneByOne.at(time, put) == loaded.at(time, load), "seed \(seed) at \(time)")
+                #expect(
+                    queueState(of: oneByOne) == queueState(of: loaded),
+                    "seed \(seed) at \(time)"
+                )
             }
             compare(0.5, .put(early), .load(page(early, isLast: false)))
-            // Some of what was found for the first page has come.
+            // By now, some of the due times that were computed for the first page have passed.
             compare(27.25, .put(late[0]), .load(rows(late[0], isLast: false)))
-            // And some of what was found then lies behind what comes before.
-            (told.step, loaded.step) = (.seconds(-24), .seconds(-24))
+            // The clock goes back, so that earlier times are due than those computed for the
+            // second.
+            (oneByOne.clockOffset, loaded.clockOffset) = (.seconds(-24), .seconds(-24))
             compare(27.5, .put(late[1]), .load(rows(late[1], isLast: false)))
             for time in 28..<120 { compare(Double(time), .deadlineReached, .deadlineReached) }
         }
@@ -142,24 +153,24 @@ import Vocabulary
         // Cursors are read one by one, so that the others wait where they were filed.
         var settings = SchedulerSettings()
         (settings.readBatch, settings.readLimit) = (1, 1)
-        var told = Transcript.node(settings: settings)
-        var loaded = told
+        var oneByOne = Transcript.node(settings: settings)
+        var loaded = oneByOne
         // By the third page the clock has gone back by ten minutes.
         let steps = [(0.5, 0), (400.0, 0), (401.0, -600)]
         for (page, (time, step)) in zip(pages, steps) {
-            (told.step, loaded.step) = (.seconds(step), .seconds(step))
-            _ = told.at(time, .put(page))
+            (oneByOne.clockOffset, loaded.clockOffset) = (.seconds(step), .seconds(step))
+            _ = oneByOne.at(time, .put(page))
             let isFirst = time < 1
             let rows = isFirst ? self.page(page, isLast: false) : rows(page, isLast: step < 0)
             _ = loaded.at(time, .load(rows))
-            let standing = standing(of: loaded)
-            #expect(standing == self.standing(of: told), "at \(time)")
-            #expect(standing.count > 50, "nothing waits")
+            let state = queueState(of: loaded)
+            #expect(state == self.queueState(of: oneByOne), "at \(time)")
+            #expect(state.count > 50, "nothing waits")
         }
     }
 
     /// What waits in lists until when, and what phase each job is in.
-    private func standing(of node: Transcript) -> [String] {
+    private func queueState(of node: Transcript) -> [String] {
         var (fires, jobs) = (node.machine.fires, node.machine.jobs)
         var lines = (0..<jobs.end).map { slot in
             "\(jobs.uid(of: slot)): \(jobs[record: slot].phase)"
@@ -207,9 +218,9 @@ import Vocabulary
     @Test func `reports a row without an outline until it arrives with one`() {
         var node = Transcript.node()
         let entries = [1, 2].map { old(uid($0)) }
-        var poor = page(entries)
-        poor.outlines.removeLast()
-        _ = node.at(2, .load(poor))
+        var incomplete = page(entries)
+        incomplete.outlines.removeLast()
+        _ = node.at(2, .load(incomplete))
         #expect(Array(node.machine.status.unreadable.keys) == [entries[1].uid])
         _ = node.at(3, .load(page(entries)))
         #expect(node.machine.status.unreadable.isEmpty)
@@ -238,6 +249,7 @@ import Vocabulary
         // Delivered in between, and not part of the list that was read.
         _ = node.at(2, .put([Transcript.entry("late")]))
         _ = node.at(3, .load(page([], isFirst: false)))
+        // Five of the 20 are gone, and `late` is new.
         #expect(node.machine.status.jobs == 16)
         #expect(node.machine.jobs.slot(of: UID("late")) != nil)
         #expect(node.machine.jobs.slot(of: old[0].uid) == nil)
@@ -351,6 +363,7 @@ import Vocabulary
         }
         _ = node.at(1, .put(jobs))
         #expect(node.machine.plans.count == 1)
+        // One schedule for each minute that `H` may stand for.
         #expect(node.machine.status.schedules == 60)
         let footprint = Double(node.machine.footprint) / 3_000
         #expect(footprint < 120, "\(footprint) bytes a job")

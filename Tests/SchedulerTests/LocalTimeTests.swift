@@ -4,6 +4,10 @@ import Testing
 import Vocabulary
 
 @Suite struct `The local time of a run` {
+    /// A row has the zone of a follower (`nil`: the job itself), how far the time is from a
+    /// scheduled one, and how the local time begins.
+    ///
+    /// A time that is not scheduled keeps its jitter.
     @Test(
         arguments: [
             (nil, 0, "2001-09-09T23:59:59+08:00"), ("UTC", 0, "2001-09-09T23:59:59+08:00"),

@@ -4,6 +4,10 @@ import Testing
 import Vocabulary
 
 /// Which node goes first, as one scheduler sees it: routes, unhealthy nodes, passes, the stagger.
+///
+/// `at` hands a node an event at that second, and returns its actions as text. By default a job is
+/// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
+/// 10; `wake 11` asks to be woken then.
 @Suite struct `One scheduler among others` {
     private let uid = UID("job")
     private let shard = VirtualShard(of: UID("job"))
@@ -240,6 +244,7 @@ import Vocabulary
             #expect(claims(slow.at(instant, .deadlineReached)))
             _ = slow.at(instant + 0.15, won: "c\(number)")
         }
+        // Four times the 150 ms that a claim takes.
         #expect(slow.machine.status.stagger == .milliseconds(600))
         var slower = node(0, slots: 100, entry())
         for number in 1...20 {
@@ -251,11 +256,13 @@ import Vocabulary
             $0[ranked[0]]?.clockOffset = .milliseconds(180)
             $0[ranked[2]]?.clockOffset = .milliseconds(-20)
         }
+        // Twice the 200 ms between the clocks that are furthest apart.
         #expect(apart.machine.status.stagger == .milliseconds(400))
         let wild = node(1, entry()) {
             $0[ranked[0]]?.clockOffset = .seconds(900)
             $0[ranked[0]]?.isClockSkewed = true
         }
+        // A clock that is known to be skewed does not count, which leaves the default.
         #expect(wild.machine.status.stagger == .milliseconds(250))
     }
 }

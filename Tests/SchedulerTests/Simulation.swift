@@ -54,7 +54,8 @@ final class Simulation {
         let at: Int64
         let order: Int
         let node: Int
-        let life: Int
+        /// The node's process that it is meant for; `nil` for any.
+        let life: Int?
         let what: SimulationEvent
     }
 
@@ -76,11 +77,11 @@ final class Simulation {
     init(nodes count: Int, seed: UInt64, faults: Faults = Faults()) async throws {
         random = SeededGenerator(seed: seed)
         self.faults = faults
-        let box = Box()
-        store = InMemoryLeaseStore(clock: { Instant(unixMilliseconds: box.now.withLock { $0 }) })
+        let clock = Clock()
+        store = InMemoryLeaseStore(clock: { Instant(unixMilliseconds: clock.now.withLock { $0 }) })
         begin = 1_000_000_000_000
-        self.box = box
-        box.now.withLock { $0 = begin }
+        self.clock = clock
+        clock.now.withLock { $0 = begin }
         for index in 0..<count {
             let offset = Int64.random(
                 in: -Int64(faults.clockOffset)...Int64(faults.clockOffset),
@@ -91,12 +92,12 @@ final class Simulation {
         for index in nodes.indices { announce(index) }
     }
 
-    private final class Box: Sendable {
+    private final class Clock: Sendable {
         let now = Mutex(Int64(0))
     }
-    private let box: Box
+    private let clock: Clock
 
-    var now: Int64 { box.now.withLock { $0 } }
+    var now: Int64 { clock.now.withLock { $0 } }
 
     static func name(_ index: Int) -> NodeName { NodeName("n\(index + 1)") }
 
@@ -177,7 +178,8 @@ final class Simulation {
         anyLife: Bool = false
     ) {
         order += 1
-        let life = anyLife ? -1 : nodes.indices.contains(node) ? nodes[node].life : 0
+        let currentLife = nodes.indices.contains(node) ? nodes[node].life : 0
+        let life = anyLife ? nil : currentLife
         let entry = Scheduled(
             at: now + max(0, delay),
             order: order,
@@ -191,21 +193,21 @@ final class Simulation {
     /// Runs until `length` milliseconds have passed since the beginning.
     func run(through length: Int64) async throws {
         while let due = pending.next, due <= begin + length, let next = pending.pop()?.entry {
-            box.now.withLock { $0 = max($0, next.at) }
-            guard next.life == -1 || next.life == nodes[next.node].life else { continue }
+            clock.now.withLock { $0 = max($0, next.at) }
+            guard next.life == nil || next.life == nodes[next.node].life else { continue }
             let stalled = nodes[next.node].stalledUntil
-            if stalled > now, next.life != -1 {
+            if stalled > now, next.life != nil {
                 schedule(next.node, in: stalled - now, next.what)
                 continue
             }
-            note(next)
+            addToTrace(next)
             try await perform(next.what, on: next.node)
         }
-        box.now.withLock { $0 = begin + length }
+        clock.now.withLock { $0 = begin + length }
     }
 
-    /// Two runs under one seed are the same run.
-    private func note(_ next: Scheduled) {
+    /// The trace lets a test see that two runs under one seed are the same.
+    private func addToTrace(_ next: Scheduled) {
         for value in [UInt64(next.at), UInt64(next.order), UInt64(next.node)] {
             trace = (trace ^ value) &* 0x100_0000_01B3
         }

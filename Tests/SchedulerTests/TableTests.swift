@@ -14,6 +14,7 @@ import Vocabulary
         let other = try library.acquire("* * * * THU", zone: "UTC")
         #expect(one == other)
         let spread = try library.acquire("H * * * *", zone: "UTC")
+        // `H` is compiled once for each of these two jobs, which makes three schedules in all.
         for seed in ["a", "b"] { _ = library.next(spread, for: .text(seed), after: .epoch) }
         #expect(library.count == 3)
         library.release(one)
@@ -38,6 +39,7 @@ import Vocabulary
                 }
             }
         }
+        // Noon is 11:00 UTC one hour east, and later 17:00 UTC five hours west.
         #expect(hours() == [11, 11])
         isNew.withLock { $0 = true }
         zones.reset(to: "b")

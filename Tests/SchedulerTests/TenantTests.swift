@@ -3,6 +3,11 @@ import Scheduler
 import Testing
 import Vocabulary
 
+/// `at` hands a node an event at that second, and returns its actions as text.
+///
+/// By default a job is created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor
+/// from 1 to 10 and runs 10; `wake 11` asks to be woken then. `-1..60×1` skips one time in that
+/// range.
 @Suite struct `Tenants on one node` {
     private let manyJobs = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
 
@@ -53,7 +58,7 @@ import Vocabulary
         _ = node.at(60, .deadlineReached)
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
-        // The handful of 32 takes two claims.
+        // It now tries only 32 runs at a time, in two claims of 16.
         #expect(node.plan("c2")?.items.map(\.job) == manyJobs[..<16].map(\.uid))
         _ = node.at(60.5, won: "c2") { $0.map { _ in .overQuota } }
         #expect(node.plan("c3")?.items.map(\.job) == manyJobs[16..<32].map(\.uid))

@@ -6,12 +6,15 @@ import Scheduler
 import Vocabulary
 
 /// Drives one machine and writes down its actions; times count in seconds from a full minute.
+///
+/// `claim c1: job 1→30 -1..10×1 misfire +20! +30` is the first claim. It moves the cursor of `job`
+/// from 1 to 30, skips one time up to 10, catches up on 20, and runs 30 on time.
 struct Transcript {
     static let origin = Instant(unixSeconds: 1_000_000_020)
 
     var machine: SchedulerMachine
     /// How far the wall clock was set off.
-    var step = Duration.zero
+    var clockOffset = Duration.zero
     private var names: [RequestID: String] = [:]
     private var plans: [String: (id: RequestID, items: [ClaimItem])] = [:]
 
@@ -31,7 +34,7 @@ struct Transcript {
     /// Hands in an event; the line lists the actions in order.
     mutating func at(_ seconds: Double, _ event: SchedulerEvent) -> String {
         let moment = Moment(
-            wall: Self.instant(seconds).advanced(by: step),
+            wall: Self.instant(seconds).advanced(by: clockOffset),
             monotonic: MonotonicInstant(sinceBoot: .milliseconds(Int64(seconds * 1_000) + 100_000))
         )
         let actions = machine.handle(event, at: moment)
@@ -123,7 +126,9 @@ struct Transcript {
 }
 
 extension Transcript {
-    /// Makes an active node, which gets members, slots and trust at second 0.
+    /// Makes the node that has `rank` among `count` nodes for the job `uid`.
+    ///
+    /// It gets members, slots and trust at second 0.
     static func node(
         _ rank: Int = 0,
         of count: Int = 1,

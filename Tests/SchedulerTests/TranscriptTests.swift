@@ -3,6 +3,11 @@ import Scheduler
 import Testing
 import Vocabulary
 
+/// `at` hands a node an event at that second, and returns its actions as text.
+///
+/// By default a job is created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor
+/// from 1 to 10 and runs 10; `wake 11` asks to be woken then. `-1..80×8` skips eight times, and `!`
+/// marks a catch-up.
 @Suite struct `One scheduler` {
     private let uid = UID("job")
     private let shard = VirtualShard(of: UID("job"))
@@ -318,7 +323,7 @@ import Vocabulary
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
         #expect(node.at(10.02, won: "c1") { _ in [.early(clock: time(9))] } == "wake 11.020")
-        node.step = .seconds(-3_600)
+        node.clockOffset = .seconds(-3_600)
         // 10.5 - 3,600 seconds: the delay ends five seconds later, not an hour.
         #expect(node.at(10.5, .deadlineReached) == "wake -3584.500")
         #expect(node.at(16, .deadlineReached) == "read job; wake -3583")

@@ -76,6 +76,7 @@ private struct VerdictCase {
             else { continue }
             if (1_000_000_000 + second) % period == 0 { due.append((second, era.isPaused)) }
         }
+        // A time of the last five seconds is on time, and is never skipped for an outage.
         func isAway(_ second: Int64) -> Bool {
             job.spec.storeLoss == .skip && last - second > 5
                 && absences.contains { seconds(second) > $0.from && seconds(second) <= $0.through }

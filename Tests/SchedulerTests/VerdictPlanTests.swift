@@ -6,6 +6,10 @@ import Vocabulary
 
 private let zones = ZoneCatalog(load: { _ in nil })
 
+/// A time in these tests.
+///
+/// Second 0 is 40 s past a full minute and 400 s past a full ten minutes, so a job of every minute
+/// is due at 20, 80 and so on.
 func seconds(_ count: Int64) -> Instant { Instant(unixSeconds: 1_000_000_000 + count) }
 
 /// A job that fires every `period` seconds.
@@ -242,6 +246,7 @@ func skip(
             steps += 1
             cursor = plan.to
         } while cursor < seconds(20)
+        // A year has 525,600 minutes, and a step takes 10,000; one more time is due at second 20.
         #expect(steps == 53)
         #expect(counted + runs.count == 525_601)
         #expect(runs == [Run(seconds(20), .schedule)])

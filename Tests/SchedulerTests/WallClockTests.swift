@@ -4,6 +4,10 @@ import Testing
 import Vocabulary
 
 /// A node with a wrong wall clock does no harm, and resumes when the clock is right again.
+///
+/// `at` hands a node an event at that second, and returns its actions as text. By default a job is
+/// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
+/// 10; `wake 11` asks to be woken then. `-1..60×1` skips one time in that range.
 @Suite struct `A node whose wall clock is wrong` {
     private let uid = UID("job")
 
@@ -12,7 +16,7 @@ import Vocabulary
     /// A node that has learned that its clock is five minutes ahead of the store's.
     private func ahead(_ policy: MisfirePolicy) -> Transcript {
         var node = Transcript.node()
-        node.step = .seconds(300)
+        node.clockOffset = .seconds(300)
         _ = node.at(0.5, .deadlineReached)
         let old = Transcript.entry(created: -100) { $0.spec.misfire = policy }
         _ = node.at(4, .put([old]))
@@ -35,11 +39,12 @@ import Vocabulary
 
     @Test func `retries a claim refused as early once it is due by the store's clock`() {
         var node = Transcript.node()
-        node.step = .seconds(300)
+        node.clockOffset = .seconds(300)
         _ = node.at(0.5, .deadlineReached)
         _ = node.at(4, .put([Transcript.entry(created: -100)]))
         _ = node.at(4.01, .cursors([uid: time(0)]))
-        // Its last is due in five minutes there, its first in two seconds.
+        // By the store's clock, the claim's first time is due in two seconds, and its last in five
+        // minutes.
         #expect(node.at(4.02, won: "c1") { _ in [.early(clock: time(8))] } == "wake 306.020")
     }
 
@@ -54,7 +59,7 @@ import Vocabulary
 
     @Test func `returns to its own clock after a while`() {
         var node = ahead(.latest)
-        node.step = .zero
+        node.clockOffset = .zero
         #expect(node.at(9.1, .deadlineReached) == "wake 14.100")
         #expect(node.at(14.1, .deadlineReached).hasPrefix("read job"))
         #expect(node.at(14.2, .cursors([uid: time(0)])) == "claim c2: job 0→10 +10; wake 15.200")
@@ -66,7 +71,7 @@ import Vocabulary
         var node = Transcript.node()
         _ = node.at(1, .put([Transcript.entry { $0.spec.misfire = .skip }]))
         _ = node.at(9.8, .deadlineReached)
-        node.step = .seconds(300)
+        node.clockOffset = .seconds(300)
         let wait = node.at(9.9, .deadlineReached)
         #expect(wait == "wake 310", "\(wait)")
         _ = node.at(10, .deadlineReached)
@@ -75,7 +80,7 @@ import Vocabulary
         // The store has not objected, so the node's clock counts.
         var alone = Transcript.node()
         _ = alone.at(1, .put([Transcript.entry { $0.spec.misfire = .skip }]))
-        alone.step = .seconds(300)
+        alone.clockOffset = .seconds(300)
         _ = alone.at(2, .deadlineReached)
         let line = alone.at(7, .deadlineReached) + alone.at(7.01, .cursors([uid: time(1)]))
         #expect(line.contains("claim c1: job 1→300 -1..290×29 misfire +300"), "\(line)")
@@ -87,10 +92,10 @@ import Vocabulary
         _ = second.at(1, .put([Transcript.entry()]))
         var doubtful = Candidate(name: ranked[1])
         doubtful.isClockSkewed = true
-        second.step = .seconds(3_600)
+        second.clockOffset = .seconds(3_600)
         _ = second.at(2, .members([Candidate(name: ranked[0]), doubtful]))
         _ = second.at(3, .deadlineReached)
-        second.step = .zero
+        second.clockOffset = .zero
         // Nobody comes, goes or changes: the audit that is due then must not be what it waits for.
         let lines = [4.0, 4.5, 5].map { second.at($0, .deadlineReached) }
         #expect(lines.contains { $0.contains("read job") }, "\(lines)")
@@ -103,10 +108,10 @@ import Vocabulary
         _ = second.at(1, .put([Transcript.entry()]))
         var doubtful = Candidate(name: ranked[1])
         doubtful.isClockSkewed = true
-        second.step = .seconds(3_600)
+        second.clockOffset = .seconds(3_600)
         _ = second.at(2, .members([Candidate(name: ranked[0]), doubtful]))
         #expect(second.at(3, .deadlineReached).hasPrefix("wake 3610"))
-        second.step = .zero
+        second.clockOffset = .zero
         let members = names.map { Candidate(name: $0) }
         var lines = [second.at(4, .members(members))]
         lines.append(second.at(6, .deadlineReached))
@@ -121,7 +126,7 @@ import Vocabulary
 
     @Test func `lets the store verify the clock by which it marked a time as missed`() throws {
         var node = Transcript.node()
-        node.step = .seconds(3_600)
+        node.clockOffset = .seconds(3_600)
         _ = node.at(0.5, .deadlineReached)
         _ = node.at(4, .put([Transcript.entry(created: -100) { $0.spec.misfire = .skip }]))
         _ = node.at(4.01, .cursors([uid: time(3_000)]))

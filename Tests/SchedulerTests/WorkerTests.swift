@@ -2,6 +2,10 @@ import Scheduler
 import Testing
 import Vocabulary
 
+/// `at` hands a node an event at that second, and returns its actions as text.
+///
+/// By default a job is created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor
+/// from 1 to 10 and runs 10; `wake 11` asks to be woken then.
 @Suite struct `A scheduler with jobs of workers` {
     private static let app = AppName("billing", in: "t")
 

@@ -20,9 +20,9 @@ extension StoreModel {
         }
         pruneEvents(before: now - retention.events)
         removed += pruneTombstones(now - retention.tombstones)
-        let first = Int64(clamping: head.revision.sequence) - Int64(max(1, retention.batches))
-        if first > 0 {
-            compactedThrough = max(compactedThrough, UInt64(first))
+        let lastDropped = Int64(clamping: head.revision.sequence) - Int64(max(1, retention.batches))
+        if lastDropped > 0 {
+            compactedThrough = max(compactedThrough, UInt64(lastDropped))
             let kept = batches.drop { $0.position.revision.sequence <= compactedThrough }
             removed += batches.count - kept.count
             batches = Array(kept)
@@ -35,9 +35,9 @@ extension StoreModel {
         var removed = 0
         for (uid, records) in Dictionary(grouping: closed, by: \.key.job) {
             guard let keep = jobs[uid]?.cursor.policy.keep else { continue }
-            var trim = RunPruner(keeping: keep.runs, for: keep.age, at: now)
+            var pruner = RunPruner(keeping: keep.runs, for: keep.age, at: now)
             for run in records.sorted(by: { $0.id > $1.id })
-            where trim.shouldPrune(
+            where pruner.shouldPrune(
                 finishedAt: run.finishedAt ?? now,
                 isFailure: !run.state.isSuccessful
             ) {

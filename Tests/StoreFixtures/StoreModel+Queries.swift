@@ -22,7 +22,8 @@ extension StoreModel {
         var newest: [UID: RunRecord] = [:]
         for run in runs.values.map(\.record) where run.name.tenant == tenant {
             guard !run.state.isOpen, jobs[run.key.job]?.cursor.isDeleted == false else { continue }
-            if newest[run.key.job].map({ $0.id < run.id }) ?? true { newest[run.key.job] = run }
+            if let known = newest[run.key.job], known.id >= run.id { continue }
+            newest[run.key.job] = run
         }
         return newest.values.filter { RunState.failures.contains($0.state) }
             .sorted { $0.id > $1.id }
@@ -90,6 +91,7 @@ extension StoreModel {
             if isGrouped {
                 grouped[timer.id.job] = min(timer.at, grouped[timer.id.job] ?? timer.at)
             }
+            // A grouped timer is counted, but its time goes into `grouped` instead.
             let at = isGrouped ? .endOfTime : timer.at
             let index = sums.firstIndex { $0.state == timer.state && $0.job == timer.id.job }
             guard let index else {

@@ -60,7 +60,7 @@ struct SimulateCluster {
     }
 
     private static func runOne(_ scenario: Scenario) {
-        let outcome = scenario.run(isTelling: true)
+        let outcome = scenario.run(recordsTimeline: true)
         printLine(scenario.command)
         printOutcome(outcome)
         for line in outcome.timeline { printLine(line) }
@@ -98,23 +98,23 @@ struct SimulateCluster {
                 group.addTask {
                     let outcome = make(seed).run()
                     // The same seed must give the same trace, so a sample is run twice.
-                    let isSame = seed % 50 != 0 || make(seed).run() == outcome
-                    return (seed, outcome, isSame)
+                    let isDeterministic = seed % 50 != 0 || make(seed).run() == outcome
+                    return (seed, outcome, isDeterministic)
                 }
             }
             for _ in 0..<4 { add() }
-            while let (seed, outcome, isSame) = await group.next() {
+            while let (seed, outcome, isDeterministic) = await group.next() {
                 add()
                 done += 1
                 sum.add(outcome)
-                if !isSame {
+                if !isDeterministic {
                     printLine("FAILED \(make(seed).command)\n  it is another run each time")
                 }
                 if !outcome.violations.isEmpty {
                     printLine("FAILED \(make(seed).command)")
                     printOutcome(outcome)
                 }
-                if !outcome.violations.isEmpty || !isSame { sum.failed += 1 }
+                if !outcome.violations.isEmpty || !isDeterministic { sum.failed += 1 }
                 if done % 500 == 0 { printLine("  \(done) seeds, \(sum.failed) failed") }
             }
         }
@@ -176,13 +176,13 @@ struct SimulateCluster {
             for mutant in mutants {
                 group.addTask { (mutant, MutationGate.find(mutant, limit: limit)) }
             }
-            for await (mutant, find) in group {
+            for await (mutant, detection) in group {
                 let bound = MutationGate.bound(of: mutant)
-                if let find {
-                    let violation = find.violation
+                if let detection {
+                    let violation = detection.violation
                     printLine(
                         """
-                        \(mutant.rawValue): \(find.seed) of \(limit ?? bound) seeds; \
+                        \(mutant.rawValue): \(detection.seed) of \(limit ?? bound) seeds; \
                         \(violation.invariant) \(violation.text.prefix(160))
                         """
                     )

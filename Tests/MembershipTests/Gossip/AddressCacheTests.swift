@@ -13,23 +13,25 @@ import Vocabulary
     private let peer = PeerAddress("rota.example:7946")
 
     /// A resolver that answers each entry of a list once, the last one for ever.
-    private func book(_ answers: [[String]]) -> (book: AddressCache, asked: @Sendable () -> Int) {
+    private func makeCache(
+        _ answers: [[String]]
+    ) -> (cache: AddressCache, asked: @Sendable () -> Int) {
         let asked = LockedCounter(0)
-        let book = AddressCache(own: own) { host, port in
+        let cache = AddressCache(own: own) { host, port in
             let turn = asked.next()
             let hosts = answers[min(turn, answers.count - 1)]
             return host == "rota.example" ? hosts.compactMap { SocketAddress("\($0):\(port)") } : []
         }
-        return (book, { asked.value })
+        return (cache, { asked.value })
     }
 
     @Test func `resolve to all their addresses except our own, without duplicates`() async {
-        let (book, asked) = book([["10.0.0.3", "10.0.0.1", "10.0.0.2", "10.0.0.3"]])
-        #expect(book.addresses(of: peer).isEmpty)
-        let found = await book.resolved(peer).map(\.description)
+        let (cache, asked) = makeCache([["10.0.0.3", "10.0.0.1", "10.0.0.2", "10.0.0.3"]])
+        #expect(cache.addresses(of: peer).isEmpty)
+        let found = await cache.resolved(peer).map(\.description)
         #expect(found == ["10.0.0.3:7946", "10.0.0.2:7946"])
-        #expect(book.addresses(of: peer).map(\.description) == found)
-        #expect(await book.resolved(peer).map(\.description) == found)
+        #expect(cache.addresses(of: peer).map(\.description) == found)
+        #expect(await cache.resolved(peer).map(\.description) == found)
         #expect(asked() == 1)
     }
 
@@ -52,18 +54,18 @@ import Vocabulary
 
     @Test func `are cached within a bound, and survive resolver failures`() async {
         let many = (1...40).map { "10.1.0.\($0)" }
-        let (book, _) = book([many, []])
-        #expect(await book.resolved(peer).count == AddressCache.addressLimit)
-        #expect(await book.resolved(peer).count == AddressCache.addressLimit)
-        #expect(await book.resolved(PeerAddress("elsewhere:1")).isEmpty)
-        #expect(await book.resolved(PeerAddress("no port")).isEmpty)
+        let (cache, _) = makeCache([many, []])
+        #expect(await cache.resolved(peer).count == AddressCache.addressLimit)
+        #expect(await cache.resolved(peer).count == AddressCache.addressLimit)
+        #expect(await cache.resolved(PeerAddress("elsewhere:1")).isEmpty)
+        #expect(await cache.resolved(PeerAddress("no port")).isEmpty)
     }
 
     @Test func `are not looked up if they are numeric addresses`() async {
-        let (book, asked) = book([[]])
+        let (cache, asked) = makeCache([[]])
         let numeric = PeerAddress("[2001:db8::1]:7946")
-        #expect(book.addresses(of: numeric).map(\.description) == ["[2001:db8::1]:7946"])
-        #expect(await book.resolved(numeric).count == 1)
+        #expect(cache.addresses(of: numeric).map(\.description) == ["[2001:db8::1]:7946"])
+        #expect(await cache.resolved(numeric).count == 1)
         #expect(asked() == 0)
     }
 }
@@ -146,7 +148,7 @@ private final class LockedCounter: Sendable {
         bind: String,
         advertise: String,
         seeds: [String],
-        count: Int
+        errorCount: Int
     ) throws {
         var settings = GossipSettings(
             name: NodeName("a"),
@@ -159,23 +161,23 @@ private final class LockedCounter: Sendable {
         settings.bindAddress = bind
         settings.advertise = advertise
         settings.seeds = seeds
-        #expect(settings.errors.count == count, "\(settings.errors)")
+        #expect(settings.errors.count == errorCount, "\(settings.errors)")
     }
 
     @Test func `are logged once a minute, so that unknown peers cannot flood the log`() {
-        var book = WarningLimiter()
+        var limiter = WarningLimiter()
         let start = MonotonicInstant(sinceBoot: .seconds(100))
         var told = 0
         for second in 0..<59 {
             let now = start.advanced(by: .seconds(second))
-            if book.shouldWarn("key 3", of: "10.0.0.1:1", at: now) { told += 1 }
+            if limiter.shouldWarn("key 3", of: "10.0.0.1:1", at: now) { told += 1 }
             for port in 0..<10 {
-                _ = book.shouldWarn("key 3", of: "10.0.\(second).2:\(port)", at: now)
+                _ = limiter.shouldWarn("key 3", of: "10.0.\(second).2:\(port)", at: now)
             }
         }
         #expect(told == 1)
         let later = start.advanced(by: .seconds(130))
-        let all = (0..<100).count { book.shouldWarn("x", of: "\($0)", at: later) }
+        let all = (0..<100).count { limiter.shouldWarn("x", of: "\($0)", at: later) }
         #expect(all == WarningLimiter.limit)
     }
 }

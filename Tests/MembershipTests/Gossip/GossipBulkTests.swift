@@ -50,7 +50,7 @@ private final class BulkCluster: Sendable {
         settings.bindAddress = "127.0.0.1:0"
         settings.key = key
         settings.seeds = seeds
-        // What tests want looked after, they ask for.
+        // The scan for damage is off, unless a test turns it on.
         settings.upkeep.scrubInterval = .zero
         adjust(&settings)
         let driver = try GossipDriver(
@@ -88,7 +88,7 @@ private final class BulkCluster: Sendable {
         for member in members { await member.driver.stop() }
     }
 
-    private func many(_ count: Int, text: String = "x") -> History {
+    private func makeHistory(ofJobs count: Int, text: String = "x") -> History {
         var history = History()
         for start in stride(from: 0, to: count, by: 1_000) {
             history.commit(
@@ -103,7 +103,7 @@ private final class BulkCluster: Sendable {
     @Test func `new members fetch snapshots, two at a time, and no probe is missed`()
         async throws
     {
-        let history = many(20_000, text: String(repeating: "long ", count: 60))
+        let history = makeHistory(ofJobs: 20_000, text: String(repeating: "long ", count: 60))
         try await testCluster.fill("full", history)
         let full = try await testCluster.start("full")
         var members = [full]
@@ -127,7 +127,7 @@ private final class BulkCluster: Sendable {
     }
 
     @Test func `a member whose list changes during a transfer sends all of it`() async throws {
-        let start = many(5_000)
+        let start = makeHistory(ofJobs: 5_000)
         try await testCluster.fill("full", start)
         let full = try await testCluster.start("full")
         let history = Mutex(start)
@@ -155,7 +155,7 @@ private final class BulkCluster: Sendable {
     @Test func `a flipped bit is found by comparing with a peer, and fixed from the store`()
         async throws
     {
-        let history = many(3_000)
+        let history = makeHistory(ofJobs: 3_000)
         testCluster.store.edit { $0.history = history }
         for name in ["sound", "hurt"] { try await testCluster.fill(name, history) }
         do {
@@ -174,6 +174,7 @@ private final class BulkCluster: Sendable {
         }
         // The healthy member asks the store as well, which confirms its replica.
         #expect(await sound.driver.audit(with: NodeName("hurt")) == 0)
+        // An audit returns how many rows it has repaired.
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 1)
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 0)
         #expect(try await hurt.replica.everything() == history.records)
@@ -183,7 +184,7 @@ private final class BulkCluster: Sendable {
     @Test func `maintenance repairs automatically, from a peer if the store is unavailable`()
         async throws
     {
-        let history = many(2_000)
+        let history = makeHistory(ofJobs: 2_000)
         for name in ["sound", "hurt"] { try await testCluster.fill(name, history) }
         do {
             let connection = try Connection(path: testCluster.path("hurt"))
@@ -196,6 +197,7 @@ private final class BulkCluster: Sendable {
             $0.upkeep.scrubInterval = .milliseconds(5)
             $0.upkeep.scrubPause = .milliseconds(50)
         }
+        // Rows are numbered from 1.
         let key = history.records[699].key
         let isFixed = await eventually {
             (try? await hurt.replica.record(key))?.body == history.records[699].body
@@ -206,7 +208,7 @@ private final class BulkCluster: Sendable {
     }
 
     @Test func `a comparison of equal lists costs less than a kilobyte`() async throws {
-        let history = many(2_000)
+        let history = makeHistory(ofJobs: 2_000)
         for name in ["one", "two"] { try await testCluster.fill(name, history) }
         let one = try await testCluster.start("one")
         let two = try await testCluster.start("two", seeds: [one.address])
@@ -221,7 +223,7 @@ private final class BulkCluster: Sendable {
     }
 
     @Test func `a batch that members cannot deliver is fetched from the store`() async throws {
-        var history = many(10)
+        var history = makeHistory(ofJobs: 10)
         testCluster.store.edit { $0.history = history }
         for name in ["liar", "honest"] { try await testCluster.fill(name, history) }
         let liar = try await testCluster.start("liar")

@@ -218,6 +218,7 @@ struct `Gossip on loopback` {
                 return packets.count >= 2
             }
         )
+        // A bit is flipped in the header, in the contents, and in the last byte.
         for place in [5, 25, packets[0].count - 1] {
             var damaged = packets[0]
             damaged[place] ^= 1
@@ -245,6 +246,7 @@ struct `Gossip on loopback` {
         for _ in 0..<200 {
             let length = Int.random(in: 0..<1_400, using: &chance)
             var bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &chance) }
+            // With a packet's header, the garbage gets past the first check.
             if bytes.count > 4 { bytes.replaceSubrange(..<4, with: [0x53, 0x47, 1, 1]) }
             _ = socket.send(bytes, to: [target])
         }

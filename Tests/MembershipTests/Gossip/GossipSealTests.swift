@@ -20,6 +20,7 @@ import Vocabulary
         #expect(old.decrypt(new.encrypt([3])) == .refused(.unknownKey(id)))
         // A packet that names another key than it was sealed with is nobody's.
         var lying = new.encrypt([4])
+        // The fourth byte is the key's id.
         lying[3] = KeyID.first.rawValue
         #expect(open.decrypt(lying) == .refused(.foreign))
     }
@@ -37,6 +38,7 @@ import Vocabulary
     @Test func `never use a nonce twice, also across keys`() throws {
         var seal = PacketCipher(keys: keys, session: 7)
         let packets = (0..<100).map { _ in seal.encrypt([]) }
+        // Bytes 4 to 19 are the session and the counter, which make the nonce.
         #expect(Set(packets.map { Array($0[4..<20]) }).count == 100)
     }
 
@@ -77,6 +79,7 @@ import Vocabulary
     @Test func `are accepted once, even if late, but not if too old`() {
         var sender = PacketCipher(keys: keys)
         var receiver = PacketCipher(keys: keys)
+        // The window has 1,024 packets, so after number 1,099 the oldest one accepted is 76.
         let packets = (0..<1_100).map { sender.encrypt([UInt8($0 % 256)]) }
         #expect(receiver.decrypt(packets[1_099]) != .refused(.replayed))
         #expect(receiver.decrypt(packets[76]) != .refused(.replayed))

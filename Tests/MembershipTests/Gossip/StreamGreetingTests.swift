@@ -48,6 +48,7 @@ struct `Stream handshakes` {
         #expect(greeting.bytes.count == StreamHandshake.length)
         #expect(StreamHandshake(greeting.bytes) == greeting)
         #expect(greeting.clusterFingerprint == "0102030405060708")
+        // These bytes have fixed values, and byte 3 is the status.
         for place in [0, 1, 2, 5, 6, 7] {
             var damaged = greeting.bytes
             damaged[place] ^= 0x80
@@ -90,7 +91,7 @@ struct `Stream handshakes` {
         #expect(made.fromClient != keyed(client, other).fromClient)
     }
 
-    /// What came of a guest under `guest` at a host under `host`, at either end.
+    /// Connects a guest to a host, each with its keys, and returns the error at either end.
     private func runHandshake(
         _ guest: GossipKeys,
         _ host: GossipKeys
@@ -157,6 +158,7 @@ struct `Stream handshakes` {
             ephemeral: EphemeralKey().publicBytes
         )
         let header = [UInt8](repeating: 1, count: FrameSealer.headerLength)
+        // The frame announces 18 bytes; 76 are all the bytes that are written here.
         #expect(guest.write((greeting.bytes + header + [0, 0, 0, 18])[...]) == 76)
         var fault: GossipStreamError?
         do throws(GossipStreamError) {

@@ -7,6 +7,7 @@ import Vocabulary
 @Suite struct `A key ring` {
     private let now = Instant(unixMilliseconds: 1_764_000_000_000)
 
+    /// A ring with the keys 1 to `count`, of which `used` encrypts.
     private func ring(_ count: Int, used: UInt8 = 1) throws -> KeyRing {
         var ring = KeyRing(first: .random())
         for _ in 1..<count {

@@ -48,7 +48,7 @@ private final class KeyCluster {
         _ role: MemberRole = .node,
         given ring: KeyRing? = nil,
         seeds: [String]? = nil,
-        looks: Bool = true
+        syncsKeys: Bool = true
     ) async throws -> KeyedMember {
         let folder = folder(name)
         try FileStore.makeFolder(folder)
@@ -80,7 +80,7 @@ private final class KeyCluster {
             Task { await driver.listAdvanced(to: position) }
         }
         _ = await StoreTailer(store: store, list: replica).catchUp()
-        if looks { await manager.sync() }
+        if syncsKeys { await manager.sync() }
         await driver.start()
         let keyed = KeyedMember(
             name: NodeName(name),
@@ -100,7 +100,7 @@ private final class KeyCluster {
     }
 
     /// Does on every member what a change of the list would trigger.
-    func lookAll() async {
+    func syncAll() async {
         for name in members.keys.sorted() { await members[name]?.manager.sync() }
     }
 
@@ -129,7 +129,7 @@ private final class KeyCluster {
 
 @Suite(.tags(.integration), .serialized)
 struct `Key rotation` {
-    private func added(_ master: KeyedMember) async throws -> KeyID {
+    private func addKey(_ master: KeyedMember) async throws -> KeyID {
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.adding(.random(), at: SystemClock.wall, by: "li").ring
         }
@@ -140,7 +140,7 @@ struct `Key rotation` {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         let old = master.keys.ring
-        let id = try await added(master)
+        let id = try await addKey(master)
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         let kinds = ManifestKind.allCases.filter(\.hasEncryptedValues)
         var values: [ObjectKey: Value] = [:]
@@ -185,7 +185,7 @@ struct `Key rotation` {
         for name in ["a", "b", "c"] { try await testCluster.start(name) }
         #expect(await testCluster.eachSeesAll())
 
-        func tellOne(by writer: KeyedMember) async throws {
+        func commitAndSpread(by writer: KeyedMember) async throws {
             let key = ObjectKey(tenant: "default", kind: .pool, name: "one")
             try await writer.manager.commit([
                 ObjectEdit(
@@ -202,19 +202,19 @@ struct `Key rotation` {
         #expect(await testCluster.eachIsCurrent())
         for round in 0..<3 {
             let old = master.keys.ring.used
-            let id = try await added(master)
+            let id = try await addKey(master)
             #expect(await testCluster.eachIsCurrent())
             // In between, some have the new key and some have not.
             for name in names {
                 await testCluster.members[name]?.manager.sync()
-                try await tellOne(by: testCluster.running[round % 4])
+                try await commitAndSpread(by: testCluster.running[round % 4])
             }
             _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
             #expect(await testCluster.eachIsCurrent())
             // Now some seal with the new key and some with the old one.
             for name in names {
                 await testCluster.members[name]?.manager.sync()
-                try await tellOne(by: testCluster.running[(round + 1) % 4])
+                try await commitAndSpread(by: testCluster.running[(round + 1) % 4])
             }
             let seen = await eventually {
                 testCluster.running.allSatisfy { keyed in
@@ -227,8 +227,8 @@ struct `Key rotation` {
                 try ring.removing(old)
             }
             #expect(await testCluster.eachIsCurrent())
-            await testCluster.lookAll()
-            try await tellOne(by: testCluster.running[round])
+            await testCluster.syncAll()
+            try await commitAndSpread(by: testCluster.running[round])
             #expect(testCluster.running.allSatisfy { $0.ids == [id.rawValue] })
         }
         for keyed in testCluster.running {
@@ -247,11 +247,11 @@ struct `Key rotation` {
         await testCluster.stop("b")
         for _ in 0..<2 {
             let old = master.keys.ring.used
-            let id = try await added(master)
+            let id = try await addKey(master)
             _ = try await master.manager.change { ring throws(KeyRingError) in
                 try ring.using(id).removing(old)
             }
-            await testCluster.lookAll()
+            await testCluster.syncAll()
         }
         #expect(master.keys.ring.entries.map(\.id.rawValue) == [3])
         // It knows key 1, by its own file and by the operator's; and where the others were.
@@ -271,12 +271,12 @@ struct `Key rotation` {
     {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
-        let id = try await added(master)
+        let id = try await addKey(master)
         _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(id).removing(.first)
         }
         // It does not read the store, and only gossips under a key that was removed.
-        let late = try await testCluster.start("late", looks: false)
+        let late = try await testCluster.start("late", syncsKeys: false)
         #expect(await eventually { master.driver.counters.unknownKeys > 0 })
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })
         #expect(late.alive == ["late"] && master.alive == ["m"])
@@ -295,7 +295,7 @@ struct `Key rotation` {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         try await testCluster.start("a")
-        _ = try await added(master)
+        _ = try await addKey(master)
         // It was not there when the ring was sealed, and comes with the first key only.
         let late = try await testCluster.start("late")
         #expect(late.ids == [1])
@@ -327,7 +327,7 @@ struct `Key rotation` {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         try await testCluster.start("a")
-        _ = try await added(master)
+        _ = try await addKey(master)
         await testCluster.members["a"]?.manager.sync()
         #expect(testCluster.members["a"]?.ids == [1, 2])
         await testCluster.stop("a")
@@ -356,11 +356,12 @@ struct `Key rotation` {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
         try await testCluster.start("a")
-        _ = try await added(master)
+        _ = try await addKey(master)
         let (records, _) = await testCluster.store.snapshot(
             after: Optional<ObjectKey>.none,
             limit: 100
         )
+        // The ring, and the registrations of the two members.
         #expect(records.count == 3)
         let texts = records.map { String(decoding: $0.body, as: UTF8.self) }
         for entry in master.keys.ring.entries {
@@ -378,10 +379,10 @@ struct `Key rotation` {
         let testCluster = try KeyCluster()
         let one = try await testCluster.start("m1", .master)
         let two = try await testCluster.start("m2", .master)
-        async let first = added(one)
-        async let second = added(two)
+        async let first = addKey(one)
+        async let second = addKey(two)
         _ = try await (first, second)
-        await testCluster.lookAll()
+        await testCluster.syncAll()
         #expect(one.keys.ring == two.keys.ring)
         #expect(one.ids == [1, 2])
         await testCluster.stopAll()
@@ -399,7 +400,7 @@ struct `Key rotation` {
     {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
-        _ = try await added(master)
+        _ = try await addKey(master)
         let stranger = KeyRing(first: .random())
         let other = try await testCluster.start("other", given: stranger, seeds: [])
         #expect(other.keys.ring == stranger)
@@ -418,7 +419,7 @@ struct `Key rotation` {
     @Test func `continues from a store that was restored to an earlier ring`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
-        let id = try await added(master)
+        let id = try await addKey(master)
         let record = try #require(await testCluster.store.object(EncryptedRing.key))
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         _ = try await testCluster.store.commit(
