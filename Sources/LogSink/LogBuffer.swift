@@ -28,8 +28,9 @@ struct LogBuffer: Sendable {
     /// Whether a batch for `offset` that arrives `now` may be buffered.
     func canBuffer(for offset: Int64?, at now: MonotonicInstant) -> Bool {
         guard offset == nil || offset == layout.end else { return false }
-        guard !layout.missing.isEmpty, let due, now < due else { return false }
-        return layout.unstored < Self.limit
+        let isOverLimit = !layout.missing.isEmpty
+        guard isOverLimit, let due, now < due else { return false }
+        return layout.unstoredBytes < Self.limit
     }
 
     mutating func markStored(at now: MonotonicInstant) {

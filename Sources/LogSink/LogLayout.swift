@@ -66,7 +66,7 @@ package struct LogLayout: Equatable, Sendable {
     package var kept: Int64 { headEnd + (end - tailStart) }
     var isStored: Bool { storedEnd == end }
     /// The approximate number of bytes of text not yet stored.
-    var unstored: Int { fullChunks.reduce(open?.size ?? 0) { $0 + $1.size } }
+    var unstoredBytes: Int { fullChunks.reduce(open?.size ?? 0) { $0 + $1.size } }
 
     /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.
     package func newLines(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
@@ -140,13 +140,14 @@ package struct LogLayout: Equatable, Sendable {
         let headRoom = isHeadFull ? Int.max : headLimit - Int(headEnd)
         let capacity = min(chunkLimit - (open?.size ?? 0), headRoom)
         let fitting = range.prefix(max(0, capacity))
-        let lastCut =
+        let endOfFittingLines =
             fitting == range
             ? range.upperBound : bytes.lastIndex(of: LogLine.newline, in: fitting).map { $0 + 1 }
-        if let cut = lastCut {
+        if let cut = endOfFittingLines {
             append(bytes, in: range.lowerBound..<cut, of: segment)
             return cut
         }
+        // Not even the first line fits, either into the head or into the open chunk.
         let newline = bytes.firstIndex(of: LogLine.newline, in: range)
         let cut = newline.map { $0 + 1 } ?? range.upperBound
         if cut - range.lowerBound > headRoom {

@@ -11,16 +11,16 @@ extension LogPage {
     package var value: Value {
         let lines = lines
         var items = lines.map { Self.value($0.offset, $0.line) }
-        var surplus: Int64 = 0
+        var extraByte: Int64 = 0
         if let (offset, last) = lines.last, last.isOpen, offset + Int64(last.size) == end {
-            surplus = 1
+            extraByte = 1
             items[items.count - 1] = Self.value(offset, last, text: last.text)
         }
         var members: [String: Value] = [
-            "lines": .array(items), "next": .integer(next + surplus),
-            "end": .integer(end + surplus), "complete": .bool(isComplete),
+            "lines": .array(items), "next": .integer(next + extraByte),
+            "end": .integer(end + extraByte), "complete": .bool(isComplete),
         ]
-        if surplus > 0 { members["unended"] = true }
+        if extraByte > 0 { members["unended"] = true }
         if hasFailed { members["failed"] = true }
         if !missing.isEmpty {
             members["missing"] = [.integer(missing.lowerBound), .integer(missing.upperBound)]
@@ -37,16 +37,16 @@ extension LogPage {
         guard lines.count == items.count else { return nil }
         let bounds = value["missing"]?.array?.compactMap(\.integer) ?? [0, 0]
         guard bounds.count == 2, bounds[0] <= bounds[1] else { return nil }
-        var surplus: Int64 = 0
+        var extraByte: Int64 = 0
         if value["unended"]?.bool == true, let (offset, line) = lines.popLast() {
-            surplus = 1
+            extraByte = 1
             let open = LogLine(stream: line.stream, at: line.at, text: line.text, isOpen: true)
             lines.append((offset, open))
         }
         self.init(
             lines: lines,
-            next: next &- surplus,
-            end: end &- surplus,
+            next: next &- extraByte,
+            end: end &- extraByte,
             isComplete: isComplete,
             missing: bounds[0]..<bounds[1]
         )
@@ -74,6 +74,7 @@ extension LogPage {
         return .object(members)
     }
 
+    /// Parses a line: offset `o`, time `t`, stream `s`, text `l` or hexadecimal `x`, last byte `z`.
     private static func line(_ value: Value) -> (offset: Int64, line: LogLine)? {
         guard let offset = value["o"]?.integer, let time = value["t"]?.integer,
             let stream = value["s"]?.string.flatMap(LogStream.init(rawValue:)),

@@ -30,24 +30,25 @@ package struct LogPageBuilder {
             let range = position..<position + segment.size
             position = range.upperBound
             guard chunk.start + Int64(position) > start else { continue }
-            let before = range.prefix(Int(max(0, start - chunk.start - Int64(range.lowerBound))))
-            let first = batch.endOfLines(in: before)
+            // `lower..<upper` will be the whole lines of this segment that go on the page.
+            let skipped = range.prefix(Int(max(0, start - chunk.start - Int64(range.lowerBound))))
+            let lower = batch.endOfLines(in: skipped)
             // The first line is taken whatever its size.
-            let least = size == 0 ? batch.endOfLine(in: first..<position) - first : 0
-            let offset = chunk.start + Int64(first)
+            let minimumRoom = size == 0 ? batch.endOfLine(in: lower..<position) - lower : 0
+            let offset = chunk.start + Int64(lower)
             // A chunk may have grown since its row was read.
-            let room = min(max(least, limit - size), Int(max(0, page.end - offset)))
-            let last =
-                room >= position - first ? position : batch.endOfLines(in: first..<first + room)
-            if last > first {
-                let (stream, at, lines) = (segment.stream, segment.at, Array(text[first..<last]))
+            let room = min(max(minimumRoom, limit - size), Int(max(0, page.end - offset)))
+            let upper =
+                room >= position - lower ? position : batch.endOfLines(in: lower..<lower + room)
+            if upper > lower {
+                let (stream, at, lines) = (segment.stream, segment.at, Array(text[lower..<upper]))
                 page.segments.append(.init(offset: offset, stream: stream, at: at, text: lines))
-                size += last - first
-                page.next = chunk.start + Int64(last)
+                size += upper - lower
+                page.next = chunk.start + Int64(upper)
                 // The dropped range will never arrive, so the reader continues after it.
                 if page.missing.contains(page.next) { page.next = page.missing.upperBound }
             }
-            guard last == position else { return false }
+            guard upper == position else { return false }
         }
         return size < limit
     }

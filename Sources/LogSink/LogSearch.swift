@@ -78,21 +78,21 @@ package struct LogHits: Sendable {
 }
 
 /// The search state for lines that were too long to be stored in one piece.
-private struct OpenLines {
+private struct LineMatcher {
     /// For each stream's unfinished line, its last bytes and whether the line has matched already.
     private var parts: [LogStream: (text: [UInt8], isFound: Bool)] = [:]
 
     /// Whether a match ends in `line`, even one begun in an earlier piece; once per whole line.
-    mutating func isNewMatch(_ needle: LogNeedle, in line: LogLine) -> Bool {
+    mutating func advanceAndMatch(_ needle: LogNeedle, in line: LogLine) -> Bool {
         guard line.isOpen || !parts.isEmpty else { return needle.isIn(line.text) }
-        let before = parts.removeValue(forKey: line.stream)
-        let text = (before?.text ?? []) + line.text
+        let earlierPart = parts.removeValue(forKey: line.stream)
+        let text = (earlierPart?.text ?? []) + line.text
         let isFound = needle.isIn(text)
         if line.isOpen {
             let rest = Array(text.suffix(max(0, needle.bytes.count - 1)))
-            parts[line.stream] = (text: rest, isFound: isFound || before?.isFound == true)
+            parts[line.stream] = (text: rest, isFound: isFound || earlierPart?.isFound == true)
         }
-        return isFound && before?.isFound != true
+        return isFound && earlierPart?.isFound != true
     }
 }
 
@@ -111,12 +111,12 @@ extension LogReader {
     ) async throws(LogError) -> LogHits {
         var hits = LogHits()
         var offset: Int64 = 0
-        var open = OpenLines()
+        var matcher = LineMatcher()
         repeat {
             let page = try await read(run, from: offset, limit: LogPage.readingBytes)
             if offset == 0 { hits.end = page.end }
             for (offset, line) in page.lines
-            where offset < hits.end && open.isNewMatch(needle, in: line) {
+            where offset < hits.end && matcher.advanceAndMatch(needle, in: line) {
                 hits.count += 1
                 if hits.lines.count < limit { hits.lines.append((offset, line)) }
             }

@@ -21,7 +21,8 @@ struct LogShares {
         let closedAt: Int64
     }
 
-    private typealias Ranked = (log: Log, depth: Int64)
+    /// A log, with the bytes that its job or tenant takes just before the log is removed.
+    private typealias Ranked = (log: Log, groupBytes: Int64)
 
     /// Maps jobs to tenants; earlier releases ignore this table, so it needs no new schema version.
     static let table = "log_tenant(job text PRIMARY KEY, tenant text NOT NULL)"
@@ -31,7 +32,7 @@ struct LogShares {
 
     private let limit: Int64
     private var total: Int64
-    private var tenants: [String: Int64]
+    private var bytesByTenant: [String: Int64]
     private let tenantShare: Int64
     /// The jobs that were beyond their shares.
     private var jobs: [String: (use: Use, share: Int64)] = [:]
@@ -41,9 +42,9 @@ struct LogShares {
     init(_ uses: [Use], limit: Int64) {
         let byTenant = Dictionary(grouping: uses, by: \.tenant)
         self.limit = limit
-        tenants = byTenant.mapValues { $0.reduce(0) { $0 + $1.bytes } }
-        total = tenants.values.reduce(0, +)
-        tenantShare = FairShare.level(of: limit, among: Array(tenants.values))
+        bytesByTenant = byTenant.mapValues { $0.reduce(0) { $0 + $1.bytes } }
+        total = bytesByTenant.values.reduce(0, +)
+        tenantShare = FairShare.level(of: limit, among: Array(bytesByTenant.values))
         for own in byTenant.values {
             let share = FairShare.level(of: tenantShare, among: own.map(\.bytes))
             for use in own where use.bytes > share { jobs[use.job] = (use, share) }
@@ -63,28 +64,31 @@ struct LogShares {
 
     /// Returns which to remove of `logs`, the oldest ``logsPerJob`` of each of ``nextJobs``.
     mutating func choose(among logs: [Log]) -> [Log] {
-        let asked = nextJobs
-        let ofJobs = Self.ranked(logs.map { ($0, 0) }, by: \.job) { job in
+        let askedJobs = nextJobs
+        let beyondJobShares = Self.ranked(logs.map { ($0, 0) }, by: \.job) { job in
             jobs[job].map { ($0.use.bytes, $0.share) }
         }
-        let ofTenants = Self.ranked(ofJobs, by: { jobs[$0.job]?.use.tenant ?? "" }) { tenant in
-            tenants[tenant].map { ($0, tenantShare) }
+        let beyondTenantShares = Self.ranked(
+            beyondJobShares,
+            by: { jobs[$0.job]?.use.tenant ?? "" }
+        ) { tenant in
+            bytesByTenant[tenant].map { ($0, tenantShare) }
         }
         var chosen: [Log] = []
-        for (log, _) in ofTenants.sorted(by: Self.goesFirst) where total > limit {
+        for (log, _) in beyondTenantShares.sorted(by: Self.goesFirst) where total > limit {
             total -= log.bytes
             jobs[log.job]?.use.bytes -= log.bytes
-            if let tenant = jobs[log.job]?.use.tenant { tenants[tenant]? -= log.bytes }
+            if let tenant = jobs[log.job]?.use.tenant { bytesByTenant[tenant]? -= log.bytes }
             chosen.append(log)
         }
+        // A job that loses every log that was offered may have more to lose.
         let counts = Dictionary(chosen.map { ($0.job, 1) }, uniquingKeysWith: +)
-        pending = pending.dropLast(asked.count) + asked.filter { counts[$0] == Self.logsPerJob }
+        pending =
+            pending.dropLast(askedJobs.count) + askedJobs.filter { counts[$0] == Self.logsPerJob }
         return chosen
     }
 
     /// Returns the logs that each group must lose to get within its share.
-    ///
-    /// A log's new depth is the space that its group takes just before it is removed.
     private static func ranked(
         _ logs: [Ranked],
         by group: (Log) -> String,
@@ -99,8 +103,9 @@ struct LogShares {
         }
     }
 
+    /// Orders logs for removal: those of the largest group first, and then the oldest.
     private static func goesFirst(_ one: Ranked, _ other: Ranked) -> Bool {
-        (other.depth, one.log.closedAt, one.log.id.run)
-            < (one.depth, other.log.closedAt, other.log.id.run)
+        (other.groupBytes, one.log.closedAt, one.log.id.run)
+            < (one.groupBytes, other.log.closedAt, other.log.id.run)
     }
 }

@@ -54,18 +54,18 @@ package enum ProgressLine: Equatable, Sendable {
     }
 
     private static func percent(_ text: Substring) -> Int? {
-        let parts = text.utf8.split(separator: 0x2E, omittingEmptySubsequences: false)
-        let digits = parts.allSatisfy { $0.allSatisfy { (0x30...0x39).contains($0) } }
-        guard digits, text.utf8.count <= 12, !parts[0].isEmpty else { return nil }
+        let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        let hasOnlyDigits = parts.allSatisfy { $0.allSatisfy { (0x30...0x39).contains($0) } }
+        guard hasOnlyDigits, text.utf8.count <= 12, !parts[0].isEmpty else { return nil }
         if parts.count == 1 { return Int(text).flatMap { $0 <= 100 ? $0 : nil } }
         guard parts.count == 2, !parts[1].isEmpty, let whole = Int(Substring(parts[0])) else {
             return nil
         }
-        // Uses the digits, because 0.29 * 100 is not 29 in floating point.
         guard whole <= 1 else { return nil }
-        guard whole == 0 else { return parts[1].allSatisfy { $0 == 0x30 } ? 100 : nil }
-        let two = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]
-        return two[0] * 10 + two[1]
+        if whole == 1 { return parts[1].allSatisfy { $0 == UInt8(ascii: "0") } ? 100 : nil }
+        // Uses the digits, because 0.29 * 100 is not 29 in floating point.
+        let decimals = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]
+        return decimals[0] * 10 + decimals[1]
     }
 }
 
@@ -142,8 +142,8 @@ package struct ProgressReader: Equatable, Sendable {
                 // One search skips all lines without a colon.
                 guard let position = text.firstIndex(of: colon, in: start..<end) else { break }
                 let newline = text.firstIndex(of: LogLine.newline, in: position..<end)
-                let isFirst = position == start || text[position - 1] == LogLine.newline
-                if isFirst, position + 1 < end, text[position + 1] == colon {
+                let startsLine = position == start || text[position - 1] == LogLine.newline
+                if startsLine, position + 1 < end, text[position + 1] == colon {
                     body(Array(text[position..<(newline ?? end)]))
                 }
                 start = newline.map { $0 + 1 } ?? end

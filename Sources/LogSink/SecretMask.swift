@@ -34,9 +34,10 @@ package struct SecretMask: Sendable {
         /// The length in bytes of the path from the root.
         var depth: Int32 = 0
         /// The length of the longest secret that ends here; 0: none.
-        var found: Int32 = 0
+        var matchLength: Int32 = 0
     }
 
+    /// The trie of all secrets; index 0 is the root, and as a child or sibling it means none.
     private var nodes = [Node()]
     /// A bitmap of the byte pairs with which a secret begins.
     private var beginnings: [UInt64] = []
@@ -85,7 +86,7 @@ package struct SecretMask: Sendable {
             nodes[Int(node)].firstChild = number
             node = number
         }
-        nodes[Int(node)].found = Int32(secret.count)
+        nodes[Int(node)].matchLength = Int32(secret.count)
     }
 
     /// Computes each node's fallback, breadth first.
@@ -101,8 +102,8 @@ package struct SecretMask: Sendable {
                 let (above, byte) = (nodes[Int(node)].fallback, nodes[Int(child)].byte)
                 let fallback = node == 0 ? 0 : step(above, byte)
                 nodes[Int(child)].fallback = fallback
-                if nodes[Int(child)].found == 0 {
-                    nodes[Int(child)].found = nodes[Int(fallback)].found
+                if nodes[Int(child)].matchLength == 0 {
+                    nodes[Int(child)].matchLength = nodes[Int(fallback)].matchLength
                 }
                 child = nodes[Int(child)].nextSibling
             }
@@ -133,7 +134,7 @@ package struct SecretMask: Sendable {
     /// How many of the last bytes may be the beginning of a secret.
     func depth(of node: Int32) -> Int { Int(nodes[Int(node)].depth) }
     /// How many of the last bytes are a secret; 0: none.
-    func found(at node: Int32) -> Int { Int(nodes[Int(node)].found) }
+    func found(at node: Int32) -> Int { Int(nodes[Int(node)].matchLength) }
 
     /// The first index from `start` where a secret may begin; the last index always qualifies.
     func nextBeginning(in bytes: [UInt8], from start: Int) -> Int {
@@ -221,10 +222,10 @@ package struct SecretFilter: Sendable {
         guard end > 0 else { return }
         var position = min(covered, end)
         var coveredNow = max(0, covered - end)
-        var left: [Range<Int>] = []
+        var laterMatches: [Range<Int>] = []
         for match in matches {
             guard match.lowerBound < end else {
-                left.append(match.lowerBound - end..<match.upperBound - end)
+                laterMatches.append(match.lowerBound - end..<match.upperBound - end)
                 continue
             }
             output += held[position..<match.lowerBound]
@@ -235,6 +236,6 @@ package struct SecretFilter: Sendable {
         output += held[position..<end]
         held.removeFirst(end)
         covered = coveredNow
-        matches = left
+        matches = laterMatches
     }
 }

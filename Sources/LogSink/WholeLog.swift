@@ -57,6 +57,7 @@ extension WholeLog {
         else { return nil }
         var lines = LogBatch()
         for item in segments {
+            // A segment's fields begin with an offset, which a batch does not use.
             let fields = Value.array([0] + (item.array ?? []))
             guard let segment = LogPage.Segment(base64Fields: fields) else { return nil }
             lines.append(segment)

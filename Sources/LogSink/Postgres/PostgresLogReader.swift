@@ -134,6 +134,7 @@ package actor PostgresLogReader: LogReader {
         let sql = "SELECT run, end_offset FROM log WHERE run = ANY($1) AND closed_at IS NULL"
         // If the query fails, all readers resume and get the error from their next read.
         let response = ifSuccessful { try client.query(sql, .texts(runs.map(\.text))) }
+        // A log that is closed or gone has no row, so its readers resume too.
         let ends = Dictionary(response?.map { ($0.text(0), $0.integer(1)) } ?? []) { $1 }
         for run in runs { waiters.grew(run, to: ends[run.text, default: nil]) }
         schedulePoll()

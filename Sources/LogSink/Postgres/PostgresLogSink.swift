@@ -62,9 +62,7 @@ package actor PostgresLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         let now = SystemClock.monotonic
         let end: Int64
-        if unconfirmed[run] == nil, !changedElsewhere.contains(run),
-            open[run]?.canBuffer(for: offset, at: now) == true
-        {
+        if isCacheCurrent(for: run), open[run]?.canBuffer(for: offset, at: now) == true {
             // Mutates in place to avoid copying the buffer.
             open[run]?.layout.add(batch)
             end = open[run]?.layout.end ?? 0
@@ -81,6 +79,7 @@ package actor PostgresLogSink: LogSink {
         let now = clock()
         let inserts = logs.map { PostgresLogQueries.insert($0, at: now) }
         let inserted = try client.runWithRetry(inserts + [PostgresLogQueries.waitForDisk])
+        // An insert returns no row if the run already has a log, which may be incomplete.
         for (log, rows) in zip(logs, inserted) where rows.count != 1 { try await addInSteps(log) }
     }
 
@@ -134,17 +133,20 @@ package actor PostgresLogSink: LogSink {
         at offset: Int64?
     ) throws(LogError) -> Int64 {
         var failure = LogError.contended(run)
-        var sentEnd: Int64?
-        var chosen: LogBatch?
+        var unconfirmedEnd: Int64?
+        var trimmedBatch: LogBatch?
         for _ in 0..<3 {
             try load(run)
             guard var buffer = open[run] else { throw .noSuchLog(run) }
-            if let sentEnd, buffer.layout.storedEnd == sentEnd { return sentEnd }
+            if let unconfirmedEnd, buffer.layout.storedEnd == unconfirmedEnd {
+                return unconfirmedEnd
+            }
             // Trimmed only once: after another writer's lines, the same bytes are still all new.
-            guard let newLines = chosen ?? buffer.layout.newLines(in: batch, at: offset) else {
+            guard let newLines = trimmedBatch ?? buffer.layout.newLines(in: batch, at: offset)
+            else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
             }
-            chosen = newLines
+            trimmedBatch = newLines
             guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
             buffer.layout.add(newLines)
             let change = PostgresLogQueries.store(buffer)
@@ -159,17 +161,19 @@ package actor PostgresLogSink: LogSink {
                 guard error.isLost else { throw error.cause }
                 unconfirmed[run] = buffer
                 failure = error.cause
-                sentEnd = buffer.layout.end
+                unconfirmedEnd = buffer.layout.end
             }
         }
         throw failure
     }
 
+    private func isCacheCurrent(for run: RunID) -> Bool {
+        open[run] != nil && unconfirmed[run] == nil && !changedElsewhere.contains(run)
+    }
+
     /// Loads the log of `run` from the server, unless the cached state is current.
     private func load(_ run: RunID) throws(LogError) {
-        guard open[run] == nil || unconfirmed[run] != nil || changedElsewhere.contains(run) else {
-            return
-        }
+        guard !isCacheCurrent(for: run) else { return }
         let responses = try client.runWithRetry([
             PostgresLogQueries.row(of: run), PostgresLogQueries.tailChunks(of: run),
         ])
@@ -202,7 +206,8 @@ package actor PostgresLogSink: LogSink {
     }
 
     private func armFlush() {
-        guard !exchange(&isFlushArmed, with: true) else { return }
+        guard !isFlushArmed else { return }
+        isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }

@@ -100,7 +100,8 @@ actor PostgresLogUpkeep {
         while round.hasTime {
             let logs = try find(Inventory.newLogs, [.integer(last), round.now])
             guard let end = logs.last else { return }
-            if settled == last { settled = logs.prefix { !$0.isRecent }.last?.id ?? settled }
+            let hasReachedRecentLog = settled != last
+            if !hasReachedRecentLog { settled = logs.prefix { !$0.isRecent }.last?.id ?? settled }
             let progress = Step.once("UPDATE log_upkeep SET settled = $1", [.integer(settled)])
             try await reconcile(logs, after: progress, in: round)
             guard logs.count == Inventory.page else { return }
@@ -119,8 +120,9 @@ actor PostgresLogUpkeep {
     /// The space that each job takes; none while all together take at most `limit`.
     private func uses(ifOver limit: Int64) throws(LogError) -> [LogShares.Use] {
         let state = try send([.once(Inventory.isOverLimit, [.integer(limit)])])[0].first
-        guard state?.flag(0) == true else { return [] }
-        let recount = state?.flag(1) == true ? Inventory.recount : []
+        let (isOverLimit, isOutdated) = (state?.flag(0) == true, state?.flag(1) == true)
+        guard isOverLimit else { return [] }
+        let recount = isOutdated ? Inventory.recount : []
         let rows = try send((recount + [Inventory.uses]).map { .once($0) })[recount.count]
         return rows.map { row in
             // These columns are never null, and neither are those of the other queries.
@@ -144,13 +146,13 @@ actor PostgresLogUpkeep {
         var (rest, removed) = (logs[...], 0)
         while round.hasTime, !rest.isEmpty {
             var bytes: Int64 = 0
-            let step = rest.prefix(ExpiredLog.step).prefix { log in
+            let batch = rest.prefix(ExpiredLog.step).prefix { log in
                 defer { bytes += log.bytes }
                 return bytes < Self.bytesAtOnce
             }
-            let removal = Step.once(Inventory.remove, [.integers(step.map(\.id))])
-            removed += try await reconcile(Array(step), after: removal, in: round)
-            rest = rest.dropFirst(step.count)
+            let removal = Step.once(Inventory.remove, [.integers(batch.map(\.id))])
+            removed += try await reconcile(Array(batch), after: removal, in: round)
+            rest = rest.dropFirst(batch.count)
         }
         return removed
     }

@@ -93,6 +93,7 @@ extension SQLiteLogSink {
         of runs: [RunID],
         replacing: Bool = true
     ) throws(LogError) {
+        // In SQLite, `IS NOT ?1` matches a null origin too.
         let former = replacing ? "NOT ?1" : "NULL"
         let sql = "UPDATE log SET origin = ?1 WHERE run = ?2 AND origin IS \(former)"
         try write {

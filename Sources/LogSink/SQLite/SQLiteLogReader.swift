@@ -102,6 +102,7 @@ package actor SQLiteLogReader: LogReader {
 
     /// Returns the file's tables, or `nil` until the writer has created them.
     private func tables() throws(LogError) -> SQLiteLogTables? {
+        // A file without outcomes is examined at each call, since its writer may upgrade it.
         if let opened, opened.hasOutcomes { return opened }
         do throws(SQLiteError) {
             let connection =
@@ -109,7 +110,6 @@ package actor SQLiteLogReader: LogReader {
                     try Connection(path: path, isReadOnly: true)
                 }
             guard try SQLiteLogSchema.isReady(connection) else { return nil }
-            // The writer may be of an earlier release, and may be replaced at any time.
             let hasOutcomes = try SQLiteLogSchema.hasOutcomes(connection)
             opened = SQLiteLogTables(connection: connection, hasOutcomes: hasOutcomes)
             return opened

@@ -96,9 +96,11 @@ package actor SQLiteLogSink: LogSink {
     package func add(_ logs: [WholeLog], from origin: NodeName?) async throws(LogError) {
         try requireSpace(for: logs.reduce(0) { $0 + $1.lines.size })
         let now = clock()
-        let begun = try write { try logs.filter { try !tables.insert($0, from: origin, at: now) } }
-        for log in begun { try await addInSteps(log) }
-        if let origin, !begun.isEmpty { try setOrigin(origin, of: begun.map(\.run)) }
+        let existing = try write {
+            try logs.filter { try !tables.insert($0, from: origin, at: now) }
+        }
+        for log in existing { try await addInSteps(log) }
+        if let origin, !existing.isEmpty { try setOrigin(origin, of: existing.map(\.run)) }
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
@@ -123,6 +125,7 @@ package actor SQLiteLogSink: LogSink {
             "UPDATE log SET closed_at = ?, has_failed = ? WHERE run = ? AND closed_at IS NULL",
             [.integer(clock().unixMilliseconds), .integer(hasFailed ? 1 : 0), .text(run.text)]
         )
+        // The log was closed already, which is fine, or does not exist, for which this throws.
         if changed == 0 { _ = try row(of: run) }
         waiters.ended(run)
     }
@@ -313,7 +316,8 @@ package actor SQLiteLogSink: LogSink {
     }
 
     private func armFlush() {
-        guard !exchange(&isFlushArmed, with: true) else { return }
+        guard !isFlushArmed else { return }
+        isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }

@@ -161,7 +161,7 @@ struct SQLiteLogTables {
     /// Call it within a transaction, which should be rolled back in that case.
     func store(_ buffer: LogBuffer) throws(SQLiteError) -> Bool {
         let layout = buffer.layout
-        let isExpected = try connection.run(
+        let updatedRows = try connection.run(
             """
             UPDATE OR FAIL log
             SET end_offset = ?, head_end = ?, tail_start = ?, is_head_full = ?, kept = ?
@@ -173,7 +173,7 @@ struct SQLiteLogTables {
                 .integer(layout.kept), .integer(buffer.number), .integer(layout.storedEnd),
             ]
         )
-        guard isExpected == 1 else { return false }
+        guard updatedRows == 1 else { return false }
         let change = layout.change
         try write(change.writes, of: buffer.number)
         let dropped = change.dropped

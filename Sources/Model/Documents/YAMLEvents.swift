@@ -69,16 +69,16 @@ struct YAMLEvents: ~Copyable {
 
     var failure: YAMLParseFailure {
         let state = unsafe parser.pointee
-        let isReader = unsafe state.error == YAML_READER_ERROR
+        let isEncodingError = unsafe state.error == YAML_READER_ERROR
         let context = unsafe Self.text(state.context) ?? ""
         let message = unsafe Self.text(state.problem) ?? "libyaml cannot continue"
         let mark =
             unsafe Self.blamesContext(message, context) ? state.context_mark : state.problem_mark
         return unsafe YAMLParseFailure(
             message: message,
-            line: isReader ? lines(before: state.problem_offset) : Int(mark.line) + 1,
-            column: isReader ? 1 : Int(mark.column) + 1,
-            isEncoding: isReader
+            line: isEncodingError ? lines(before: state.problem_offset) : Int(mark.line) + 1,
+            column: isEncodingError ? 1 : Int(mark.column) + 1,
+            isEncoding: isEncodingError
         )
     }
 

@@ -13,6 +13,7 @@ struct YAMLReader: ~Copyable {
     ///
     /// Setting it also allows `<<` merges, `!!str` tags and duplicate keys.
     var aliasLimit: Int?
+    private var isForeign: Bool { aliasLimit != nil }
     /// The total size of the scalars read so far, with aliases expanded.
     private var textBytes = 0
     /// The greatest nesting depth reached, which restarts at an anchor to measure its value.
@@ -42,8 +43,8 @@ struct YAMLReader: ~Copyable {
             throw YAMLAdvice(bytes: bytes).error(for: events.failure)
         }
         if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
-        if let anchor = event.anchor, aliasLimit == nil { throw event.error(.alias("&" + anchor)) }
-        if let tag = event.tag, short(tag) != "!!str" || aliasLimit == nil {
+        if let anchor = event.anchor, !isForeign { throw event.error(.alias("&" + anchor)) }
+        if let tag = event.tag, short(tag) != "!!str" || !isForeign {
             throw event.error(.tag(short(tag)))
         }
         return event
@@ -55,7 +56,8 @@ struct YAMLReader: ~Copyable {
         _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
         guard let anchor = event.anchor else { return try unanchored(event, context) }
-        let before = (count: count, textBytes: textBytes, deepest: exchange(&deepest, with: depth))
+        let before = (count: count, textBytes: textBytes, deepest: deepest)
+        deepest = depth
         let value = try unanchored(event, context)
         let size = value.string?.utf8.count ?? textBytes - before.textBytes
         anchors[anchor] = (value, count - before.count, size, deepest - depth)
@@ -140,11 +142,11 @@ struct YAMLReader: ~Copyable {
                 if case .alias(let name) = event.kind { throw event.error(.alias("*" + name)) }
                 throw event.error(.nonStringKey)
             }
-            if let first = lines.updateValue(event.line, forKey: key), aliasLimit == nil {
+            if let first = lines.updateValue(event.line, forKey: key), !isForeign {
                 throw event.error(.duplicateKey(key, firstLine: first))
             }
             let member = try value(try next(), textFields.context(of: key, in: context))
-            if key == "<<", isPlain, aliasLimit != nil {
+            if key == "<<", isPlain, isForeign {
                 for merged in member.array ?? [member] {
                     fields.merge(merged.object ?? [:]) { own, _ in own }
                 }

@@ -42,7 +42,7 @@ extension Field {
     ) {
         let defaultValue = Owner.blank[keyPath: path]
         let encoded = format.write(defaultValue)
-        let isEmpty = encoded == "" || encoded.array?.isEmpty ?? encoded.object?.isEmpty ?? false
+        let isEmpty = encoded == "" || encoded == .array([]) || encoded == .object([:])
         self.init(
             description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,

@@ -151,17 +151,17 @@ package struct FieldTable<Owner: Document>: Sendable {
         for position in positions {
             let field = fields[position]
             let isChosen = field.description.isAlternative && field.name == chosen
-            let isWanted = isChosen || !field.description.isAlternative
-            let isNeeded = isChosen || field.description.presence == .required
+            let mayBeRead = isChosen || !field.description.isAlternative
+            let isRequired = isChosen || field.description.presence == .required
             if let value = field.readsNull ? given[field.name] : members[field.name] {
                 let isRead =
-                    isWanted && field.isRead?(members) != false
+                    mayBeRead && field.isRead?(members) != false
                     && field.read(value, &owner, members.location[field.name])
                 if !isRead { members.unread.append(field.name) }
             } else if let missingError = field.missingError {
                 members.location[field.name].report(missingError)
             }
-            if isNeeded, !members.isRead(field.name) { isComplete = false }
+            if isRequired, !members.isRead(field.name) { isComplete = false }
             for rule in field.rules { rule(&owner, members) }
         }
         for rule in rules { rule(&owner, members) }
@@ -177,9 +177,9 @@ package struct FieldTable<Owner: Document>: Sendable {
         var chosen: String?
         for position in positions {
             let field = index.descriptions[position]
-            guard case .alternative(let other) = field.presence,
-                members[field.name] != nil, other.flatMap({ members[$0] }) == nil
+            guard case .alternative(unless: let other) = field.presence, members[field.name] != nil
             else { continue }
+            if let other, members[other] != nil { continue }
             if let chosen {
                 members.location[field.name]
                     .report(Reasons.fields.twoChoices(choice.noun, chosen))

@@ -46,9 +46,12 @@ package struct JSONSchema: Sendable {
 
     func schema(of shape: Shape, at context: TextFields.Place) -> Keywords {
         let branches = shape.choices.compactMap { branch(of: $0, at: context) }
-        guard branches.count == shape.choices.count else { return [:] }
+        let acceptsAnyValue = branches.count < shape.choices.count
+        if acceptsAnyValue { return [:] }
         let types = branches.flatMap(\.types)
-        guard Set(types.map { $0 == "integer" ? "number" : $0 }).count == types.count else {
+        let hasDistinctTypes =
+            Set(types.map { $0 == "integer" ? "number" : $0 }).count == types.count
+        guard hasDistinctTypes else {
             return ["anyOf": .array(branches.map { .object($0.schema) })]
         }
         var merged = Part(types: types)

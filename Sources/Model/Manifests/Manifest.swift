@@ -99,7 +99,7 @@ extension Manifest.Subject {
 
     private func field(_ key: Manifest.Key) -> FieldDescription? {
         let isRequired =
-            key == .spec || key == .kind && self != .standard || key == .name && self != .tenant
+            key == .spec || (key == .kind && self != .standard) || (key == .name && self != .tenant)
         func field(_ shape: Shape, _ help: String) -> FieldDescription {
             FieldDescription(key.rawValue, shape, isRequired ? .required : .optional, help: help)
         }

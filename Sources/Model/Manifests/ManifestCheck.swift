@@ -74,6 +74,7 @@ package struct ManifestCheck {
                 manifests.append((index, manifest))
             } catch { add(error, of: index) }
         }
+        // The subjects are in dependency order, so a spec is known before it is referred to.
         for subject in Manifest.Subject.allCases {
             for (index, manifest) in manifests where manifest.subject == subject {
                 do throws(Problem) { try check(manifest) } catch { add(error, of: index) }
@@ -81,9 +82,8 @@ package struct ManifestCheck {
         }
         var formerNames: Set<String> = []
         for (index, manifest) in manifests {
-            guard let name = manifest.formerName, !formerNames.insert(name).inserted else {
-                continue
-            }
+            guard let name = manifest.formerName else { continue }
+            if formerNames.insert(name).inserted { continue }
             let pointer = "#/\(Manifest.Key.renamedFrom.rawValue)"
             add(.invalid(Problems.renames.formerNameInUse(name), at: pointer), of: index)
         }
@@ -184,12 +184,12 @@ package struct ManifestCheck {
             for other in spec.flow.after.keys { followers[other, default: []].append(name) }
         }
         var known = jobs
-        var rest = followers.keys.filter { jobs[$0] == nil }
-        while let name = rest.popLast() {
+        var unvisited = followers.keys.filter { jobs[$0] == nil }
+        while let name = unvisited.popLast() {
             for follower in followers.removeValue(forKey: name) ?? [] {
                 known[follower]?.schedule = "@daily"
                 if jobs[name] == nil { known[follower]?.flow.after[name] = nil }
-                rest.append(follower)
+                unvisited.append(follower)
             }
         }
         return known.mapValues { (UID(""), Job(spec: $0)) }

@@ -17,8 +17,8 @@ package struct AppFilter: Hashable, Sendable {
     /// Whether `selector` names only selected jobs, and can match no others.
     package func covers(_ selector: JobSelector) -> Bool {
         let terms = selector.included + selector.excluded
-        return !isLimited
-            || !terms.isEmpty && terms.allSatisfy { $0.pattern.map { admits($0.text) } == true }
+        guard isLimited else { return true }
+        return !terms.isEmpty && terms.allSatisfy { $0.pattern.map { admits($0.text) } == true }
     }
 
     /// Whether the workers of the app `name` are selected; unlike objects, apps may have capitals.

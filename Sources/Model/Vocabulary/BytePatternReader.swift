@@ -193,6 +193,7 @@ struct BytePatternReader {
 
     // MARK: Steps
 
+    /// Appends the steps of `tree`; a `.match` stands in for a jump until its target is known.
     private func emit(_ tree: Tree, into steps: inout [Step]) throws(ValidationError) {
         guard steps.count < BytePattern.stepLimit else {
             throw ValidationError(

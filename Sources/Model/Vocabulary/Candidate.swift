@@ -148,12 +148,14 @@ package struct Eligibility: Equatable, Sendable {
 
         /// Whether `node` serves the job's tenant, and its selector and route allow that node.
         package func allows(_ node: Candidate) -> Bool {
-            unmetTerm(of: node) == nil && (pinnedNode ?? node.name) == node.name
+            unmetTerm(of: node) == nil && pinnedNode.isNil(or: node.name)
                 && tenant.map { node.servedTenants.contains($0) } != false
         }
 
         fileprivate func missingWorker(at node: Candidate) -> Ineligibility? {
-            guard let app, (app.build(in: node.tags) ?? -1) < build else { return nil }
+            guard let app else { return nil }
+            // A node without workers counts as older than build 0.
+            guard (app.build(in: node.tags) ?? -1) < build else { return nil }
             return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
         }
 
@@ -198,10 +200,12 @@ package struct Eligibility: Equatable, Sendable {
         excludeUnlessAll { $0.isStale ? .stale : nil }
         guard requirements.isZoned else { return }
         let reporting = eligible.filter { $0.zoneData != nil }
-        let isKnown = reporting.contains { $0.zoneData == release }
+        let isReleaseEligible = reporting.contains { $0.zoneData == release }
         // Two releases may yield different scheduled times, so the remaining nodes must use just
         // one.
-        guard let chosen = isKnown ? release : Self.commonRelease(of: reporting) else { return }
+        guard let chosen = isReleaseEligible ? release : Self.commonRelease(of: reporting) else {
+            return
+        }
         excludeUnlessAll {
             $0.zoneData.flatMap { own in own == chosen ? nil : .zoneData(own, wanted: chosen) }
         }

@@ -41,10 +41,11 @@ package struct CredentialURL: Equatable, Sendable {
         guard !name.isEmpty, bytes[name.endIndex...].starts(with: "://".utf8) else { return nil }
         scheme = name.text
         let rest = bytes[(name.endIndex + 3)...]
-        let query = rest.indices.first {
+        let knownQueryStart = rest.indices.first {
             rest[$0] == "?".byte && known.contains(rest[$0...].dropFirst().upTo("=").text)
         }
-        var end = rest[..<(query ?? rest.endIndex)].lastIndex(of: "@".byte)
+        var end = rest[..<(knownQueryStart ?? rest.endIndex)].lastIndex(of: "@".byte)
+        // By RFC 3986 the credentials would end within the authority, at `strictEnd`.
         let authority = rest.upTo("/?#")
         let strictEnd = authority.lastIndex(of: "@".byte)
         let mayHavePassword = end.map { rest[..<$0].contains(":".byte) } ?? false

@@ -12,19 +12,19 @@ package enum DurationText {
     package static func parse(_ text: String) -> Duration? {
         var rest = text[...]
         var total: Int64 = 0
-        var lowest = -1
+        var previousUnit = -1
         repeat {
             let digits = rest.prefix { $0.isASCII && $0.isNumber }
             rest = rest[digits.endIndex...]
             let name = rest.prefix { $0.isASCII && $0.isLetter }
             rest = rest[name.endIndex...]
             guard digits.count <= 13, let count = Int64(digits),
-                let unit = units.firstIndex(where: { $0.name == name }), unit > lowest
+                let unit = units.firstIndex(where: { $0.name == name }), unit > previousUnit
             else { return nil }
             let (part, overflow) = count.multipliedReportingOverflow(by: units[unit].milliseconds)
             guard !overflow, part <= Self.centuryMilliseconds - total else { return nil }
             total += part
-            lowest = unit
+            previousUnit = unit
         } while !rest.isEmpty
         return .milliseconds(total)
     }

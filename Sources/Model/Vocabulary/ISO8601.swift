@@ -12,7 +12,8 @@ extension Instant {
         let time = text.hasSuffix("]") ? text.prefix { $0 != "[" } : text[...]
         let minutes = time.prefix("2027-01-01T10:00".count)
         var rest = time[minutes.endIndex...]
-        if rest.dropLast(4).last.map("+-".contains) == true {
+        let offsetLacksColon = rest.dropLast(4).last.map("+-".contains) == true
+        if offsetLacksColon {
             rest = rest.dropLast(2) + ":" + rest.suffix(2)
         }
         let lacksSeconds = rest.first.map("Zz+-".contains) == true

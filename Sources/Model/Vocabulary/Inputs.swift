@@ -97,15 +97,16 @@ package struct JobParameter: Hashable, Sendable {
             return "a date such as 2026-12-01"
         default: break
         }
+        // A value that is not a number violates either bound.
         if let minimum, (number ?? -.infinity) < Double(minimum) { return "\(minimum) or more" }
         if let maximum, (number ?? .infinity) > Double(maximum) { return "\(maximum) or less" }
         if !choices.isEmpty, !choices.contains(value) {
             return "one of \(choices.joined(separator: ", "))"
         }
-        guard let pattern,
-            ifValid({ try BytePattern("^(\(pattern))$") })?.isFound(in: Array(value.utf8)) != true
-        else { return nil }
-        return "something that matches \(pattern)"
+        guard let pattern else { return nil }
+        let wholeValue = ifValid { try BytePattern("^(\(pattern))$") }
+        let matches = wholeValue?.isFound(in: Array(value.utf8)) == true
+        return matches ? nil : "something that matches \(pattern)"
     }
 }
 

@@ -17,6 +17,7 @@ package struct JobRenames: Sendable {
     /// Renames JOB in the input name `after.JOB.RESULT`; the longest match among `jobs` is JOB.
     package func input(_ name: String, among jobs: Set<String>) -> String {
         let owners = jobs.filter { name.hasPrefix(InputName.result("", of: $0)) }
+        // Each of them is a prefix of the same name, so the greatest is the longest.
         guard let job = owners.max() else { return name }
         let result = name.dropFirst(InputName.result("", of: job).count)
         return InputName.result(String(result), of: self[job])

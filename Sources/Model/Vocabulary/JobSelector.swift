@@ -88,7 +88,8 @@ package struct JobSelector: Equatable, Sendable {
     /// The terms that select the same jobs; `nil` if that takes several conditions at once.
     package var words: [String]? {
         let terms = required.isEmpty ? included : required
-        guard required.isEmpty || required.count == 1 && included == [Term("*")] else { return nil }
+        let isSingleRequirement = required.count == 1 && included == [Term("*")]
+        guard required.isEmpty || isSingleRequirement else { return nil }
         return terms.map(\.description) + excluded.map { "!\($0)" }
     }
 

@@ -36,10 +36,10 @@ package struct ListPage<Item> {
 
     /// Counts an item that was read but filtered out, or returns `false` and ends the page.
     package mutating func skip(bytes: Int, cursor: String) -> Bool {
+        guard items.count < limit else { return end() }
         // One more for the comma between items.
-        guard items.count < limit, budget.spend(bytes + 1) || lastCursor == nil else {
-            return end()
-        }
+        let fits = budget.spend(bytes + 1)
+        guard fits || lastCursor == nil else { return end() }
         lastCursor = cursor
         return true
     }

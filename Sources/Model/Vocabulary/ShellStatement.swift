@@ -26,10 +26,10 @@ struct ShellStatement {
                 if line.trimmed == end { heredocEnd = nil }
                 continue
             }
-            let first = statements.count
+            let firstOfLine = statements.count
             for list in line.split(separator: ";") {
                 for (index, text) in list.split(whereSeparator: "&|".contains).enumerated() {
-                    let isChained = index > 0 || continues && statements.count == first
+                    let isChained = index > 0 || (continues && statements.count == firstOfLine)
                     statements.append(
                         Self(text: text, isChained: isChained, words: words(of: text))
                     )
@@ -84,22 +84,24 @@ struct ShellStatement {
 
     private static func words(of text: Substring) -> [Substring] {
         let closers: [Character: Character] = ["\"": "\"", "'": "'", "`": "`", "(": ")"]
-        var awaited: [Character] = []
-        var former: Character = " "
+        var awaitedClosers: [Character] = []
+        var previous: Character = " "
         let words = text.split { character in
-            defer { former = character }
-            if former == "\\" { return false }
-            if character == awaited.last {
-                awaited.removeLast()
+            defer { previous = character }
+            if previous == "\\" { return false }
+            if character == awaitedClosers.last {
+                awaitedClosers.removeLast()
             } else if character == "(" {
                 // A parenthesis at the start of a word opens a subshell, or is literal text.
-                if awaited.last != "'", former == "$" || former == "=" || awaited.last == ")" {
-                    awaited.append(")")
+                if awaitedClosers.last != "'",
+                    previous == "$" || previous == "=" || awaitedClosers.last == ")"
+                {
+                    awaitedClosers.append(")")
                 }
-            } else if let closer = closers[character], (awaited.last ?? ")") == ")" {
-                awaited.append(closer)
+            } else if let closer = closers[character], awaitedClosers.last.isNil(or: ")") {
+                awaitedClosers.append(closer)
             }
-            return awaited.isEmpty && character.isWhitespace
+            return awaitedClosers.isEmpty && character.isWhitespace
         }
         return Array(words.prefix { $0.first != "#" })
     }
@@ -137,15 +139,15 @@ struct ShellScope {
         let balance = statement.bracketBalance
         // A bracket that closes no subshell ends a pattern of `case`.
         let isPattern = balance < 0 && blocks.last?.isSubshell == false
-        let isBranch = first == "else" || first == "elif" || isPattern && first != "case"
+        let isBranch = first == "else" || first == "elif" || (isPattern && first != "case")
         if blocks.count > 1, isBranch || Self.closers.contains(first) {
             leaveBlock()
             if isBranch { blocks.append(Block()) }
         }
         // In `X=$(a | b)` the subshell begins after the assigned name.
-        let isInside = statement.words.contains { $0.first == "(" }
-        if isInside { openSubshells(balance) }
-        pendingSubshells = isInside ? 0 : balance
+        let beginsSubshell = statement.words.contains { $0.first == "(" }
+        if beginsSubshell { openSubshells(balance) }
+        pendingSubshells = beginsSubshell ? 0 : balance
         endingSubshells = isPattern ? 0 : max(0, -balance)
         let command = statement.words.first { !["do", "else", "then"].contains($0) }
         if command.map(Self.openers.contains) == true || statement.words.last == "{" {

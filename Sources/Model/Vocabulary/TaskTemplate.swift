@@ -13,7 +13,7 @@ package struct TaskTemplate: Hashable, Sendable {
     }
 
     /// The name that expands to a literal `{{`.
-    private static let braces = "open"
+    private static let openBracesName = "open"
     package static let secretPrefix = "secret."
 
     private(set) var pieces: [Piece] = []
@@ -46,7 +46,7 @@ package struct TaskTemplate: Hashable, Sendable {
         for placeholder in placeholders {
             append(text: placeholder.before)
             let name = placeholder.written.filter { $0 != " " }
-            if name == Self.braces {
+            if name == Self.openBracesName {
                 append(text: "{{")
             } else if isKnown(Self.bare(name)) {
                 pieces.append(.name(name))
@@ -85,7 +85,7 @@ package struct TaskTemplate: Hashable, Sendable {
         let belongsToRun = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
         let runVariables = RunVariable.allCases.lazy.filter { belongsToRun || !$0.isNewInMessages }
             .map(\.rawValue)
-        if name == Self.braces {
+        if name == Self.openBracesName {
             pieces.append(.text("{{"))
         } else if extraNames.isEmpty, Self.isJSONName(name) {
             // Only messages pass additional names, and their channels do the escaping.

@@ -35,7 +35,7 @@ package struct VariableUses: Sendable {
         let bytes = Array(text.utf8)
         var isInArithmetic = false
         var position = 0
-        var former = (word: "", end: 0)
+        var previous = (word: "", end: 0)
         while position < bytes.count {
             let rest = bytes[position...]
             let word = rest.prefix(while: Self.isNameByte)
@@ -47,13 +47,17 @@ package struct VariableUses: Sendable {
                     mentioned.insert(name)
                 }
                 if isInArithmetic || Self.beginsExpansion(bytes[..<position])
-                    || Self.isLookedUp(name, by: former.word, over: bytes[former.end..<position])
+                    || Self.isLookedUp(
+                        name,
+                        by: previous.word,
+                        over: bytes[previous.end..<position]
+                    )
                 {
                     expanded.insert(name)
                 }
                 // `environ.get("X")` and `ENV.fetch("X")` look up as `environ["X"]` does.
-                if name != "get", name != "fetch" { former.word = name }
-                former.end = word.endIndex
+                if name != "get", name != "fetch" { previous.word = name }
+                previous.end = word.endIndex
             } else if rest.starts(with: "$((".utf8) {
                 isInArithmetic = true
             } else if rest.starts(with: "))".utf8) {
@@ -70,7 +74,7 @@ package struct VariableUses: Sendable {
     /// A name in capitals also counts without a dollar, as in `printenv X` and `os.environ["X"]`.
     package func contains(_ variable: String) -> Bool {
         expanded.contains(variable)
-            || words.contains(variable) && !variable.contains(where: \.isLowercase)
+            || (words.contains(variable) && !variable.contains(where: \.isLowercase))
     }
 
     /// All variable names in the text, sorted; see ``contains(_:)``.
@@ -119,6 +123,7 @@ package struct VariableUses: Sendable {
         guard lookups.contains(lookup), gap.allSatisfy(#"([{.'"\ "#.utf8.contains) else {
             return false
         }
+        // Only `printenv` takes the name after a space.
         let isOperand = gap.first == UInt8(ascii: " ")
         guard isOperand == (lookup == "printenv") else { return false }
         return !name.contains(where: \.isLowercase) || gap.contains(where: "'\"".utf8.contains)

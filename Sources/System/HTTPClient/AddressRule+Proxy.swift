@@ -19,11 +19,8 @@ extension AddressRule {
         let isNumeric = NumericAddress.bytes(host) != nil
         // No domain ends in a number, but a proxy may read a host like `2130706435.` as an address.
         let ending = host.split(separator: ".").last ?? ""
-        if !isNumeric, resolved.isEmpty,
-            ending.allSatisfy(\.isNumber) || ending.lowercased().hasPrefix("0x")
-        {
-            return .refused(.forbiddenAddress(host))
-        }
+        let endsInNumber = ending.allSatisfy(\.isNumber) || ending.lowercased().hasPrefix("0x")
+        if !isNumeric, resolved.isEmpty, endsInNumber { return .refused(.forbiddenAddress(host)) }
         let addresses = isNumeric ? [host] : resolved
         let allowed = addresses.filter { NumericAddress.bytes($0).map(allows) ?? false }
         let refusal = addresses.first { !allowed.contains($0) }

@@ -109,16 +109,17 @@ package struct AddressRule: Equatable, Sendable {
     /// - SeeAlso: RFC 4291 section 2.5.5, RFC 6052 section 2.1, RFC 8215, RFC 3056 section 2.
     private static func addressesToCheck(of address: [UInt8]) -> [[UInt8]] {
         guard address.count == 16 else { return [address] }
-        let compatible = [UInt8](repeating: 0, count: 12)
-        let translated: [UInt8] = [0x00, 0x64, 0xFF, 0x9B] + [UInt8](repeating: 0, count: 8)
+        let ipv4CompatiblePrefix = [UInt8](repeating: 0, count: 12)
+        let nat64Prefix: [UInt8] = [0x00, 0x64, 0xFF, 0x9B] + [UInt8](repeating: 0, count: 8)
         if address.starts(with: NumericAddress.mappedPrefix) { return [Array(address[12...])] }
         // 64:ff9b:1::/48 is for translators within a network, most of which take the last 32 bits.
-        let local: [UInt8] = [0x00, 0x64, 0xFF, 0x9B, 0x00, 0x01]
-        if address.starts(with: local) { return localTranslations(of: address) }
-        if address.starts(with: translated) { return [address, Array(address[12...])] }
-        if address.starts(with: [0x20, 0x02]) { return [address, Array(address[2..<6])] }
+        let localNAT64Prefix: [UInt8] = [0x00, 0x64, 0xFF, 0x9B, 0x00, 0x01]
+        if address.starts(with: localNAT64Prefix) { return localTranslations(of: address) }
+        if address.starts(with: nat64Prefix) { return [address, Array(address[12...])] }
+        let sixToFourPrefix: [UInt8] = [0x20, 0x02]
+        if address.starts(with: sixToFourPrefix) { return [address, Array(address[2..<6])] }
         let isLoopbackOrUnspecified = address[12...].starts(with: [0, 0, 0])
-        if address.starts(with: compatible), !isLoopbackOrUnspecified {
+        if address.starts(with: ipv4CompatiblePrefix), !isLoopbackOrUnspecified {
             return [address, Array(address[12...])]
         }
         return [address]

@@ -106,22 +106,23 @@ package final class HTTPClient: Sendable {
     /// Returns the URL of `call`, or throws if any part of the call cannot be sent.
     private func checkedURL(of call: HTTPCall) throws(HTTPClientError) -> CheckedURL {
         let isMail = call.mail != nil
-        let known = lastURL.withLock { !isMail && $0?.text == call.url ? $0 : nil }
-        let url = if let known { known } else { try CheckedURL(call.url, isMail: isMail) }
-        if known == nil, !isMail { lastURL.withLock { $0 = url } }
+        let cached = lastURL.withLock { !isMail && $0?.text == call.url ? $0 : nil }
+        let url = if let cached { cached } else { try CheckedURL(call.url, isMail: isMail) }
+        if cached == nil, !isMail { lastURL.withLock { $0 = url } }
         try Self.check(call, url)
         return url
     }
 
     /// Refuses what would let a value smuggle in a header or a second request.
     private static func check(_ call: HTTPCall, _ url: CheckedURL) throws(HTTPClientError) {
-        func isLine(_ text: String) -> Bool {
-            text.allBytesSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }
+        func hasNoControlButTab(_ text: String) -> Bool {
+            text.allBytesSatisfy { ($0 >= 0x20 && $0 != 0x7F) || $0 == 0x09 }
         }
+        // A method has only capitals, and a header's name only visible ASCII without a colon.
         guard !call.method.isEmpty, call.method.allBytesSatisfy({ (0x41...0x5A).contains($0) })
         else { throw HTTPClientError(.unsendable("the method"), url: url.redacted) }
         for (name, value) in call.headers {
-            guard !name.isEmpty, isLine(value),
+            guard !name.isEmpty, hasNoControlButTab(value),
                 name.allBytesSatisfy({ (0x21...0x7E).contains($0) && $0 != 0x3A })
             else { throw HTTPClientError(.unsendable("a header"), url: url.redacted) }
         }

@@ -98,6 +98,7 @@ final class Transfer {
     private func prepareToSend(to address: String, _ ports: RecentConnections.Ports) -> Bool {
         guard !wouldRepeat else { return false }
         easy.resendOnlyOnNewConnection()
+        // The server may be closing an idle connection, and this request could not be sent again.
         if order.call.isSentOnce, !hasOpenedSocket, !recentConnections.contains(ports) {
             hasDeclinedConnection = true
             easy.closeConnection(true)
@@ -119,7 +120,8 @@ final class Transfer {
     /// Returns whether the transfer has ended only to leave an idle connection, and prepares it to
     /// start again on a new one.
     func prepareToRestart() -> Bool {
-        guard exchange(&hasDeclinedConnection, with: false) else { return false }
+        guard hasDeclinedConnection else { return false }
+        hasDeclinedConnection = false
         easy.closeConnection(false)
         return true
     }
@@ -160,6 +162,7 @@ final class Transfer {
     private func handleHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
         awaitsResponse = false
+        // The proxy itself sends a 407, and any status that comes before the tunnel is ready.
         if order.route.proxy != nil, let status = Self.status(in: line),
             status == 407 || (status >= 300 && !wasReady)
         {
@@ -281,8 +284,10 @@ final class Transfer {
             return .broken("no response arrived, and reconnecting failed: \(reason)")
         }
         let isTunnelPending = order.route.proxy != nil && !wasReady && order.call.mail == nil
-        let breaks = [CURLE_PROXY, CURLE_RECV_ERROR, CURLE_SEND_ERROR, CURLE_GOT_NOTHING]
-        if isTunnelPending, breaks.contains(code) { return .cannotConnect(reason) }
+        let brokenConnectionCodes = [
+            CURLE_PROXY, CURLE_RECV_ERROR, CURLE_SEND_ERROR, CURLE_GOT_NOTHING,
+        ]
+        if isTunnelPending, brokenConnectionCodes.contains(code) { return .cannotConnect(reason) }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:
             return .tooLarge(limit: order.call.maximumResponse)

@@ -20,7 +20,10 @@ package final class TransferFlowControl: Sendable {
     }
 
     package func open() {
-        let reopen = state.withLock { exchange(&$0.isClosed, with: false) ? $0.reopen : nil }
+        let reopen = state.withLock { state in
+            let wasClosed = exchange(&state.isClosed, with: false)
+            return wasClosed ? state.reopen : nil
+        }
         reopen?()
     }
 

@@ -104,18 +104,22 @@ final class TransferLoop: Sendable {
             }
             if isStopping, commands.isEmpty { break }
             // A transfer that is under way may first read a response that has already arrived.
-            var (started, cancelled) = (Set<Number>(), [Number]())
+            var (startedNow, cancelLater) = (Set<Number>(), [Number]())
             for command in commands {
                 switch command {
                 case .start(let number, let order):
                     let transfer = Transfer(number, order, reusing: recent)
                     running[transfer.key] = transfer
                     keys[number] = transfer.key
-                    started.insert(number)
+                    startedNow.insert(number)
                     multi.add(transfer)
                     order.call.flowControl?.attach { [self] in send(.resume(number)) }
                 case .cancel(let number):
-                    if started.contains(number) { cancel(number) } else { cancelled.append(number) }
+                    if startedNow.contains(number) {
+                        cancel(number)
+                    } else {
+                        cancelLater.append(number)
+                    }
                 case .resume(let number):
                     keys[number].flatMap { running[$0] }?.resume()
                 }
@@ -128,14 +132,14 @@ final class TransferLoop: Sendable {
             while let (key, code) = multi.nextResult() {
                 guard let transfer = running[key] else { continue }
                 multi.remove(transfer)
-                guard !transfer.prepareToRestart() else {
+                if transfer.prepareToRestart() {
                     multi.add(transfer)
                     continue
                 }
                 (running[key], keys[transfer.number]) = (nil, nil)
                 transfer.finish(code)
             }
-            for number in cancelled { cancel(number) }
+            for number in cancelLater { cancel(number) }
             if prepareToWait() { multi.wait() }
         }
         isFreed.withLock { $0 = true }

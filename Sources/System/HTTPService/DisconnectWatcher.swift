@@ -20,7 +20,7 @@ final class DisconnectWatcher: Sendable {
 
     private let state = Mutex(State())
     /// The read and write ends of the socket pair that wakes the thread.
-    private let pipe: (Int32, Int32)
+    private let pipe: (reading: Int32, writing: Int32)
 
     init() {
         var ends: [Int32] = [-1, -1]
@@ -31,8 +31,8 @@ final class DisconnectWatcher: Sendable {
     }
 
     deinit {
-        close(pipe.0)
-        close(pipe.1)
+        close(pipe.reading)
+        close(pipe.writing)
     }
 
     /// Calls `callback` at most once, on the watcher's thread, when the peer closes its side.
@@ -64,7 +64,7 @@ final class DisconnectWatcher: Sendable {
 
     private func wake() {
         var byte: UInt8 = 1
-        _ = unsafe write(pipe.1, &byte, 1)
+        _ = unsafe write(pipe.writing, &byte, 1)
     }
 
     private func start() -> pthread_t {
@@ -88,7 +88,7 @@ final class DisconnectWatcher: Sendable {
             let (watched, isStopping) = state.withLock { ($0.watched, $0.isStopping) }
             if isStopping { return }
             let numbers = Array(watched.keys)
-            var polls = [pollfd(fd: pipe.0, events: Int16(POLLIN), revents: 0)]
+            var polls = [pollfd(fd: pipe.reading, events: Int16(POLLIN), revents: 0)]
             polls += watched.values.map {
                 pollfd(fd: $0.descriptor, events: Self.peerClosed, revents: 0)
             }
@@ -103,6 +103,6 @@ final class DisconnectWatcher: Sendable {
 
     private func drain() {
         var bytes = [UInt8](repeating: 0, count: 512)
-        while unsafe read(pipe.0, &bytes, bytes.count) > 0 {}
+        while unsafe read(pipe.reading, &bytes, bytes.count) > 0 {}
     }
 }

@@ -72,8 +72,10 @@ final class Exchange: Sendable {
         else { return .YES }
         let reader = service.onOversized?(head)
         // Reject at once if the body is too large to drain, or is neither sent yet nor needed.
-        let waits = head.header("expect")?.lowercased() == "100-continue"
-        if waits && reader?.needsBody != true || length / Self.discardFactor > limit {
+        let awaitsContinue = head.header("expect")?.lowercased() == "100-continue"
+        let canSkipBody = awaitsContinue && reader?.needsBody != true
+        let isTooLargeToDrain = length / Self.discardFactor > limit
+        if canSkipBody || isTooLargeToDrain {
             guard let reader else { return send(.bodyTooLarge(limit: limit)) }
             Task {
                 await reader.prepare()
@@ -244,14 +246,14 @@ final class Exchange: Sendable {
     {
         guard let native else { return .NO }
         // The daemon writes these itself, and two recipients could parse duplicates differently.
-        let ours: Set = ["content-length", "transfer-encoding", "connection", "date"]
-        for (name, value) in response.headers where !ours.contains(name.lowercased()) {
+        let daemonHeaders: Set = ["content-length", "transfer-encoding", "connection", "date"]
+        for (name, value) in response.headers where !daemonHeaders.contains(name.lowercased()) {
             guard native.add(name, value) else { return .NO }
         }
         // After a 503, a new connection lets a load balancer choose another member.
-        let isAmbiguous =
+        let hasAmbiguousFraming =
             response.status == 400 && response.headers.contains { $0.name == "Connection" }
-        if isAmbiguous || response.status == 503 {
+        if hasAmbiguousFraming || response.status == 503 {
             guard native.add("Connection", "close") else { return .NO }
         }
         return connection.queue(native, status: response.status) ? .YES : .NO
@@ -296,7 +298,7 @@ extension HTTPResponse {
         (200...599).contains(status)
             && headers.allSatisfy { name, value in
                 !name.isEmpty && name.utf8.allSatisfy { (0x21...0x7E).contains($0) && $0 != 0x3A }
-                    && value.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }
+                    && value.utf8.allSatisfy { ($0 >= 0x20 && $0 != 0x7F) || $0 == 0x09 }
             }
     }
 

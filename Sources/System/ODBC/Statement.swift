@@ -177,10 +177,10 @@ package final class Statement {
         _ limit: Int
     ) throws(ODBCError) -> (units: [Unit]?, isTruncated: Bool) {
         // A chunk of text ends with a terminator that is not part of the value.
-        let (type, end) = unit == UInt8.self ? (SQL_C_BINARY, 0) : (SQL_C_WCHAR, 1)
+        let (type, terminatorCount) = unit == UInt8.self ? (SQL_C_BINARY, 0) : (SQL_C_WCHAR, 1)
         var value: [Unit] = []
         let size = MemoryLayout<Unit>.size
-        var chunk = [Unit](repeating: 0, count: Self.chunkLimit + end)
+        var chunk = [Unit](repeating: 0, count: Self.chunkLimit + terminatorCount)
         while true {
             var indicator: SQLLEN = 0
             let code = unsafe SQLGetData(
@@ -202,7 +202,7 @@ package final class Statement {
     }
 
     private func check(_ code: SQLRETURN) throws(ODBCError) {
-        guard codbc_succeeded(code) == 0, code != SQLRETURN(SQL_NO_DATA) else { return }
+        if codbc_succeeded(code) != 0 || code == SQLRETURN(SQL_NO_DATA) { return }
         throw unsafe Diagnostics(handle: handle, kind: .statement, connection: connection)
             .error(work, wasCancelled: canceller.wasCancelled)
     }

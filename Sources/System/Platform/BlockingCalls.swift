@@ -52,7 +52,7 @@ package enum BlockingCalls {
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
         let timeout = Timeout(description: "\(subject) could not be read in time")
-        @Sendable func count(_ more: Int) -> Int {
+        @Sendable func changeRunningCount(by more: Int) -> Int {
             running.withLock { running in
                 let count = running[subject, default: 0] + more
                 running[subject] = count > 0 ? count : nil
@@ -61,17 +61,18 @@ package enum BlockingCalls {
         }
         let (results, result) = AsyncThrowingStream.makeStream(of: Value.self)
         do {
-            guard count(1) <= limitPerSubject else { throw timeout }
+            guard changeRunningCount(by: 1) <= limitPerSubject else { throw timeout }
             try start {
                 result.yield(with: Result(catching: work))
-                _ = count(-1)
+                _ = changeRunningCount(by: -1)
             }
         } catch {
-            _ = count(-1)
+            _ = changeRunningCount(by: -1)
             throw error
         }
         let timer = Task { if await Task.pause(for: limit) { result.finish() } }
         defer { timer.cancel() }
+        // The stream either yields the one result, or is finished by the timer.
         for try await value in results { return value }
         throw timeout
     }

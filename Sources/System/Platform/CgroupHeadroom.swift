@@ -38,8 +38,9 @@ package enum CgroupHeadroom {
                 if controller != "memory", let limit = reachedProcessLimit(in: folder, margin) {
                     return "the cgroup \(name) has reached its limit of \(limit) processes"
                 }
+                // A memory limit is a shortage only if no swap space is free.
                 if controller != "pids",
-                    let limit = reachedMemoryLimit(in: folder, margin, isFirstVersion: isVersion1),
+                    let limit = reachedMemoryLimit(in: folder, margin, isVersion1: isVersion1),
                     number("SwapFree:", in: root + "/proc/meminfo") == 0
                 {
                     return
@@ -61,12 +62,12 @@ package enum CgroupHeadroom {
     private static func reachedMemoryLimit(
         in folder: String,
         _ margin: Int64,
-        isFirstVersion: Bool
+        isVersion1: Bool
     ) -> Int64? {
-        let file = isFirstVersion ? "/memory.limit_in_bytes" : "/memory.max"
+        let file = isVersion1 ? "/memory.limit_in_bytes" : "/memory.max"
         // The first version shows a huge number for no limit.
         guard let limit = number(in: folder + file), limit < 1 << 60 else { return nil }
-        let keys = isFirstVersion ? ["total_rss", "total_shmem"] : ["anon", "shmem"]
+        let keys = isVersion1 ? ["total_rss", "total_shmem"] : ["anon", "shmem"]
         let used = keys.compactMap { number($0, in: folder + "/memory.stat") }.reduce(0, +)
         return limit - used < min(spareBytes, limit / 16) * margin ? limit : nil
     }

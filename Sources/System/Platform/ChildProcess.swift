@@ -128,7 +128,7 @@ package final class ChildProcess: Sendable {
     package func closeOutput() {
         for stream in ChildStream.allCases {
             // One pipe holds 64 KB by default, 1 MB at most.
-            for _ in 0..<16 where readOnce(stream) {}
+            for _ in 0..<16 { readOnce(stream) }
             if close(stream) { receive(.closed(stream)) }
         }
     }
@@ -151,9 +151,9 @@ package final class ChildProcess: Sendable {
         let members: [ProcessEntry]? = state.withLock { state in
             guard !state.isReleased else { return nil }
             if signal == .kill { cgroup?.kill() }
-            let grouped = signal == .terminate ? cgroup?.members : nil
+            let cgroupMembers = signal == .terminate ? cgroup?.members : nil
             state.tree.signalGroup(signal)
-            return cgroup == nil ? state.tree.members(in: snapshot) : grouped
+            return cgroup == nil ? state.tree.members(in: snapshot) : cgroupMembers
         }
         // Skip the group signalled above: a second TERM would kill cleanup started by the first.
         ProcessTree.signal(signal, (members ?? []).filter { $0.group != processID })
@@ -202,7 +202,7 @@ package final class ChildProcess: Sendable {
             guard !state.isReleased else { return }
             state.isReleased = true
             // Check for an exit that the loop has not seen yet, since it may never get to it.
-            if !state.hasExited, let exitDescriptor = state.exitDescriptor, hasExited {
+            if !state.hasExited, let exitDescriptor = state.exitDescriptor, kernelReportsExit {
                 loop.unwatch(exitDescriptor)
                 state.hasExited = true
             }
@@ -247,7 +247,8 @@ package final class ChildProcess: Sendable {
             var code: Int32 = 0
             var isSignal: Int32 = 0
             let found = unsafe clinux_peek_exit(processID, &code, &isSignal)
-            guard found != 0, found > 0 || errno != EINTR else { return nil }
+            let (isRunning, wasInterrupted) = (found == 0, found < 0 && errno == EINTR)
+            if isRunning || wasInterrupted { return nil }
             let work = "get the exit status of process \(processID)"
             let failure = found < 0 ? SystemError.last(while: work) : nil
             loop.unwatch(exitDescriptor)
@@ -263,7 +264,7 @@ package final class ChildProcess: Sendable {
         if let exit { receive(.exited(exit)) }
     }
 
-    private var hasExited: Bool {
+    private var kernelReportsExit: Bool {
         var code: Int32 = 0
         var isSignal: Int32 = 0
         return unsafe clinux_peek_exit(processID, &code, &isSignal) != 0

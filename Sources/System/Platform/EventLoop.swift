@@ -15,6 +15,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         var jobs: [UnownedJob] = []
         var calls: [Callback] = []
         var readers: [Int32: Callback] = [:]
+        /// Sorted so that the earliest timer is the last.
         var timers: [Timer] = []
         var isStopping = false
         /// Whether the thread is asleep or about to be, the only case that needs a wake-up call.
@@ -176,30 +177,30 @@ package final class EventLoop: SerialExecutor, Sendable {
         defer { pthread_setspecific(Self.threadKey, nil) }
         var ready = unsafe [epoll_event](repeating: epoll_event(), count: Self.batchSize)
         var alarmDue: MonotonicInstant?
-        // When the present turn of all descriptors began, and how many have yet to get theirs.
-        var turn: (start: MonotonicInstant, left: Int)?
+        // A sweep polls every descriptor once. This is an unfinished one, with how many are left.
+        var sweep: (start: MonotonicInstant, left: Int)?
         while true {
             let (jobs, calls, isStopping) = takeQueued()
             for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
             for call in calls { call() }
             if isStopping, jobs.isEmpty, calls.isEmpty { break }
             let now = SystemClock.monotonic
-            let (isSleeping, due) = prepareToSleep(at: now, mustPoll: turn != nil)
+            let (isSleeping, due) = prepareToSleep(at: now, mustPoll: sweep != nil)
             if isSleeping, due != alarmDue {
                 setAlarm(due)
                 alarmDue = due
             }
             // Poll even while jobs keep coming, so that descriptors are not starved.
             let count = unsafe epoll_wait(epoll, &ready, Int32(ready.count), isSleeping ? -1 : 0)
-            turn = state.withLock { state in
+            sweep = state.withLock { state in
                 state.isAsleep = false
                 // The loop has two descriptors of its own.
-                let (start, waiting) = turn ?? (now, state.readers.count + 2)
+                let (start, waiting) = sweep ?? (now, state.readers.count + 2)
                 // The kernel rotates among more ready descriptors than fit into one call.
                 let left = waiting - max(0, Int(count))
-                let hasAll = (0..<Self.batchSize).contains(Int(count)) || left <= 0
-                if hasAll { state.polledAt = start }
-                return hasAll ? nil : (start, left)
+                let isSweepComplete = (0..<Self.batchSize).contains(Int(count)) || left <= 0
+                if isSweepComplete { state.polledAt = start }
+                return isSweepComplete ? nil : (start, left)
             }
             for index in 0..<max(0, Int(count)) {
                 let descriptor = unsafe clinux_epoll_descriptor(&ready[index])

@@ -64,6 +64,7 @@ extension HostUser {
     package func mayRead(_ path: String) -> Bool {
         func has(_ permission: UInt32, on path: String) -> Bool {
             guard let file = FileStore.status(of: path) else { return false }
+            // The mode has three bits each for the owner, the group and all others.
             let shift: UInt32 = file.st_uid == userID ? 6 : groups.contains(file.st_gid) ? 3 : 0
             return userID == 0 || (file.st_mode >> shift) & permission != 0
         }
@@ -104,8 +105,8 @@ extension HostUser {
             }
             if code == EINTR { continue }
             // Some systems return one of these for an unknown name; getpwnam_r(3).
-            let absent: Set = [0, ENOENT, ESRCH, EBADF, EPERM]
-            guard absent.contains(code) else {
+            let successOrUnknown: Set = [0, ENOENT, ESRCH, EBADF, EPERM]
+            guard successOrUnknown.contains(code) else {
                 throw SystemError(code: code, while: "look up \(what)")
             }
             return unsafe found == nil ? nil : unsafe Self(entry)

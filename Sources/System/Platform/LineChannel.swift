@@ -60,26 +60,29 @@ package final class LineChannel: Sendable {
 
     /// Like ``send(_:)``, but batches the lines of one loop iteration into a single write.
     package func sendBatched(_ line: [UInt8]) {
-        let isFirst = state.withLock { state in
+        let startsBatch = state.withLock { state in
             guard !state.isClosed else { return false }
             state.unsent += line
             state.unsent.append(0x0A)
             return !exchange(&state.isBatching, with: true)
         }
-        if isFirst { loop.call { self.flushBatch() } }
+        if startsBatch { loop.call { self.flushBatch() } }
     }
 
     private func flushBatch() {
-        let mayWrite = state.withLock {
-            exchange(&$0.isBatching, with: false) && !$0.isBlocked && !$0.isClosed
+        let mayWrite = state.withLock { state in
+            let wasBatching = exchange(&state.isBatching, with: false)
+            return wasBatching && !state.isBlocked && !state.isClosed
         }
         if mayWrite { write() }
     }
 
     /// Pauses or resumes reading; while paused, the peer blocks once the socket buffer is full.
     package func setPaused(_ isPaused: Bool) {
-        let hasChanged = state.withLock {
-            !$0.isClosed && exchange(&$0.isPaused, with: isPaused) != isPaused
+        let hasChanged = state.withLock { state in
+            guard !state.isClosed, state.isPaused != isPaused else { return false }
+            state.isPaused = isPaused
+            return true
         }
         guard hasChanged else { return }
         guard !isPaused else { return loop.unwatch(socket.descriptor) }
@@ -138,7 +141,7 @@ package final class LineChannel: Sendable {
             guard !rest.isEmpty else { break }
             // A broken connection is reported by the read side.
             guard let count = socket.write(rest) else { break }
-            if count == 0 { return block() }
+            if count == 0 { return writeWhenReady() }
             state.withLock { $0.sent += count }
         }
         state.withLock { state in
@@ -148,7 +151,7 @@ package final class LineChannel: Sendable {
     }
 
     /// Arranges to continue writing once the full socket has room, without blocking the thread.
-    private func block() {
+    private func writeWhenReady() {
         guard let watch = ifSuccessful({ try WriteWatch(of: socket) }) else { return end() }
         state.withLock { state in
             // Compact only once half is sent, or the rest would move each time the socket fills.

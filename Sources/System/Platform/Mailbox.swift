@@ -30,6 +30,7 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
     /// Adds `item`, unless the mailbox is closed.
     package func post(_ item: Item) {
         let reader = state.withLock { state in
+            // A waiting reader gets the item directly.
             if state.reader == nil, !state.isClosed { state.items.append(item) }
             return state.reader.take()
         }
@@ -71,13 +72,13 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
     }
 
     private func deliver(to reader: CheckedContinuation<Item?, Never>) {
-        let result: Item?? = state.withLock { state in
+        let (item, mustWait): (Item?, Bool) = state.withLock { state in
             precondition(state.reader == nil, "a mailbox can have only one reader")
             let item = state.takeItem()
-            if item != nil || state.isClosed { return .some(item) }
-            state.reader = reader
-            return nil
+            let mustWait = item == nil && !state.isClosed
+            if mustWait { state.reader = reader }
+            return (item, mustWait)
         }
-        if let result { reader.resume(returning: result) }
+        if !mustWait { reader.resume(returning: item) }
     }
 }

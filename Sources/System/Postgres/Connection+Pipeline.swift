@@ -31,24 +31,24 @@ extension Connection {
         let open = unsafe try open(for: last)
         guard unsafe PQpipelineSync(open) == 1 else { throw closeWithError(last) }
         var failure: PostgresError?
-        for one in expected {
-            guard let result = unsafe try nextResult(one.work, until: deadline) else {
-                throw closeWithError(one.work)
+        for request in expected {
+            guard let result = unsafe try nextResult(request.work, until: deadline) else {
+                throw closeWithError(request.work)
             }
             switch unsafe PQresultStatus(result) {
-            case PGRES_COMMAND_OK where one.prepares != nil:
+            case PGRES_COMMAND_OK where request.prepares != nil:
                 unsafe PQclear(result)
             case PGRES_COMMAND_OK, PGRES_TUPLES_OK, PGRES_EMPTY_QUERY:
                 unsafe results.append(Rows(result))
             case let status:
                 defer { unsafe PQclear(result) }
-                if let sql = one.prepares { prepared[sql] = nil }
+                if let sql = request.prepares { prepared[sql] = nil }
                 guard status != PGRES_PIPELINE_ABORTED else { break }
-                let refused = try unsafe serverError(result, one.work)
+                let refused = try unsafe serverError(result, request.work)
                 failure = failure ?? refused
             }
             // Nil ends the results of one statement.
-            while let more = unsafe try nextResult(one.work, until: deadline) {
+            while let more = unsafe try nextResult(request.work, until: deadline) {
                 unsafe PQclear(more)
             }
         }
@@ -109,7 +109,7 @@ extension Connection {
                 expected.append(Expected(work: work, prepares: step.sql))
             }
         }
-        let isSent = unsafe Values(step.parameters).withPointers { values, lengths, formats in
+        let sendCode = unsafe Values(step.parameters).withPointers { values, lengths, formats in
             let count = Int32(step.parameters.count)
             return isPrepared
                 ? unsafe PQsendQueryPrepared(open, name, count, values, lengths, formats, 1)
@@ -124,7 +124,7 @@ extension Connection {
                     1
                 )
         }
-        guard isSent == 1 else { throw closeWithError(work) }
+        guard sendCode == 1 else { throw closeWithError(work) }
         expected.append(Expected(work: work, prepares: nil))
     }
 

@@ -41,7 +41,8 @@ extension Connection {
         let isDirect = unsafe try server?.integer(0) == Int64(PQbackendPID(open(for: .waiting)))
         var settings = settings
         settings["search_path"] = "'\(schema)'"
-        if serverVersion >= Self.version14, server?.flag(2) == true {
+        let isLinux = server?.flag(2) == true
+        if serverVersion >= Self.version14, isLinux {
             // The server then stops a statement for which we have given up waiting.
             settings["client_connection_check_interval"] = "'1s'"
         }
@@ -89,6 +90,7 @@ extension Connection {
         do throws(PostgresError) {
             try pipeline(all, into: &results, until: deadline)
         } catch {
+            // The preamble, which follows BEGIN, divides by zero if the fingerprint has changed.
             if results.count == 1, error.code == .divisionByZero {
                 close()
                 throw PostgresError(

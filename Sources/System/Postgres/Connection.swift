@@ -89,8 +89,8 @@ package final class Connection {
         // Behind a pooler, another client may have left the session read-only.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
         let isStandby = state?.flag(0) != false
-        let isReadOnly = isDirect && state?.flag(1) != false
-        guard isStandby || (wanted == .writable && isReadOnly) else { return }
+        let refusesWantedWrites = wanted == .writable && isDirect && state?.flag(1) != false
+        guard isStandby || refusesWantedWrites else { return }
         let what = isStandby ? "a read-only standby" : "read-only"
         let message = "\(host) is \(what). Add the primary to the URL"
         throw PostgresError(kind: .lost, message: message, work: .connecting(host))

@@ -125,8 +125,10 @@ package final class ConnectionPool: Sendable {
             if change({ $0.queue.admitBeyondLimit(waiter) }) { return true }
         }
         let left = ContinuousClock.now.duration(to: deadline) / .seconds(1)
-        return waiter.admission.wait(timeout: .now() + left) == .success
-            || !change { $0.queue.withdraw(waiter) }
+        if waiter.admission.wait(timeout: .now() + left) == .success { return true }
+        // A waiter that cannot be withdrawn was admitted just after its wait timed out.
+        let isWithdrawn = change { $0.queue.withdraw(waiter) }
+        return !isWithdrawn
     }
 
     /// Runs `body` under the lock, and then admits as many waiters as there is room for.

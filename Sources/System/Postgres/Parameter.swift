@@ -115,6 +115,7 @@ extension [UInt8] {
         of type: UInt32,
         encode: (inout Self, Value) -> Bool
     ) -> Bool {
+        // The header: dimensions, a flag for NULLs, the element type, the length, the first index.
         append(bigEndian: UInt32(values.isEmpty ? 0 : 1))
         append(bigEndian: UInt32(1))
         append(bigEndian: type)

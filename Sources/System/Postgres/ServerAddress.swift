@@ -56,8 +56,9 @@ package struct ServerAddress: Equatable, Sendable {
     /// Splits a URL; a database may have an `@` in its name, unless another path follows that.
     static func url(_ text: String, options: Set<String>) -> CredentialURL? {
         let url = CredentialURL(text, options: options)
-        let other = CredentialURL(text, options: options, hasFreePath: true)
-        return url?.path == "" && other?.path.hasPrefix("/") == true ? other : url
+        let withAtInPath = CredentialURL(text, options: options, hasFreePath: true)
+        let findsMissingPath = url?.path == "" && withAtInPath?.path.hasPrefix("/") == true
+        return findsMissingPath ? withAtInPath : url
     }
 
     init(_ url: CredentialURL, defaults: [String: String]) throws(PostgresError) {
@@ -89,7 +90,7 @@ package struct ServerAddress: Equatable, Sendable {
             throw Self.invalid("\(problem). Write a port for each host")
         }
         // libpq finds these mistakes only as it connects, and reports them like an outage.
-        guard ports.allSatisfy({ $0.map { UInt16($0.trimmed) ?? 0 } != 0 }) else {
+        for case let port? in ports where (UInt16(port.trimmed) ?? 0) == 0 {
             throw Self.invalid("a port is not a number from 1 to 65535")
         }
         for (name, value) in given {
@@ -159,7 +160,7 @@ package struct ServerAddress: Equatable, Sendable {
         var given: [String: String?] = [:]
         while let keyword = unsafe option.pointee.keyword {
             let value = unsafe option.pointee.val.map { unsafe String(cString: $0) }
-            unsafe given[String(cString: keyword)] = .some(value)
+            unsafe given.updateValue(value, forKey: String(cString: keyword))
             unsafe option += 1
         }
         return given

@@ -76,6 +76,7 @@ package struct FrameOpener {
     /// After one failure, every later call fails too.
     package mutating func open(_ sealed: [UInt8]) -> (plain: [UInt8], end: FrameEnd)? {
         guard !isBroken else { return nil }
+        // Only the successful path at the end clears this again.
         isBroken = true
         guard sealed.count >= FrameSealer.overhead else { return nil }
         var plain = [UInt8](repeating: 0, count: sealed.count - FrameSealer.overhead)

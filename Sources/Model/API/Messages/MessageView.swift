@@ -55,7 +55,8 @@ package struct MessageView: PayloadStruct {
         response = message.response
         if !message.isPrivate { document = MessageDocumentView(message.document) }
         title = document.title
-        rows = exchange(&document.cells, with: []).dropFirst().count
+        rows = document.cells.dropFirst().count
+        document.cells = []
     }
 
     /// Whether no further attempt will be made; true for a state that a later release added.

@@ -106,6 +106,7 @@ package struct TokenRequest: PayloadStruct {
     package func scope(in tenant: String, at now: Instant) throws(Problem) -> TokenScope {
         var whole = self
         whole.tenant = self.tenant ?? tenant
+        // Validates the request again, now that its tenant is known.
         _ = try Self(checking: whole.value)
         var scope = TokenScope(
             name: name,
@@ -170,7 +171,8 @@ package struct TokenRequest: PayloadStruct {
             members.report(\.app, Reasons.requests.workerTokenNeedsApp())
         }
         // Without a tenant, the request is checked again once that is known.
-        if request.role?.known == .backup, request.app != nil || (request.tenant ?? "*") != "*" {
+        let isLimited = request.app != nil || !request.tenant.isNil(or: "*")
+        if request.role?.known == .backup, isLimited {
             members.report(\.role, Reasons.requests.backupTokenNeedsCluster())
         }
         func check(_ name: String?, at path: PartialKeyPath<Self>) {

@@ -16,7 +16,7 @@ package struct ProfileRequest: PayloadStruct {
     ///
     /// - Throws: A problem if the time zone is not in `zones`.
     package func applied(to user: User, zones: ZoneCatalog) throws(Problem) -> User {
-        if let zone = zone ?? nil, zones.rules(named: zone) == nil {
+        if let change = zone, let zone = change, zones.rules(named: zone) == nil {
             let shown = Value.string(zone).forDisplay
             let advice = Reasons.validation.wrongValue(shown, "a zone such as Asia/Shanghai")
             throw .field(Self.name(of: \.zone), advice)
@@ -82,10 +82,10 @@ package struct UserChangeRequest: PayloadStruct {
         if let clusterRole { user.clusterRole = clusterRole?.known }
         if user.roles[tenant] == nil { user.apps[tenant] = nil }
         if let app { user.apps[tenant] = app }
-        guard
-            user.apps.isEmpty
-                || user.clusterRole == nil && user.apps.keys.allSatisfy(user.roles.keys.contains)
-        else { throw .field(Self.name(of: \.app), Reasons.requests.appNeedsTenantRole()) }
+        let hasRoleForEachApp = user.apps.keys.allSatisfy(user.roles.keys.contains)
+        guard user.apps.isEmpty || (user.clusterRole == nil && hasRoleForEachApp) else {
+            throw .field(Self.name(of: \.app), Reasons.requests.appNeedsTenantRole())
+        }
         return user
     }
 

@@ -111,7 +111,7 @@ package struct TimersQuery: PayloadStruct {
 
     /// Whether `timer` passes the filters for time, reason, key and group.
     package func selects(_ timer: TimerRecord) -> Bool {
-        timer.at >= (since ?? .startOfTime) && timer.at <= (until ?? .endOfTime)
+        since.isNil(orAtMost: timer.at) && until.isNil(orAtLeast: timer.at)
             && prefix.map { timer.id.key.text.utf8.starts(with: $0.utf8) } != false
             && group.map { timer.group == TimerKey($0) } != false
             && reason.map { timer.failure?.matches($0) == true } != false

@@ -79,7 +79,8 @@ extension Shape {
             throw Problems.queries.notABoolean(name, shown)
         case .integer(let range):
             if let number = Int(text), range.contains(number) { return .of(number) }
-            let bounds = range == .min ... .max ? nil : range
+            let isUnbounded = range == Int.min...Int.max
+            let bounds = isUnbounded ? nil : range
             throw Problems.queries.notANumber(name, shown, bounds?.lowerBound, bounds?.upperBound)
         case .instant where Instant(rfc3339: text) == nil:
             throw Problems.queries.notATimestamp(name, shown)

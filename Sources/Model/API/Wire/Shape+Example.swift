@@ -40,7 +40,9 @@ extension Shape {
     )
         -> Value?
     {
-        let alternative = fields.first { ![.optional, .required].contains($0.presence) }
+        let alternative = fields.first {
+            if case .alternative = $0.presence { true } else { false }
+        }
         var members: [String: Value] = [:]
         for field in fields
         where isFull || field.presence == .required || field.name == alternative?.name {

@@ -93,15 +93,15 @@ package struct JobGraph: Sendable {
         at time: Instant? = nil,
         skipping skipped: String? = nil
     ) -> [String] {
-        var run: Set = [first]
+        var succeeded: Set = [first]
         return order.filter { name in
             guard name != first, name != skipped, chainRoots[name] == first,
-                let job = members[name]?.job,
-                time.map(job.isPaused) != true
+                let job = members[name]?.job, time.map(job.isPaused) != true
             else { return false }
-            return job.spec.flow.after.allSatisfy { other, required in
-                required.isMet(by: run.contains(other) ? .succeeded : .skipped)
-            } && run.insert(name).inserted
+            let runs = job.spec.flow.after.allSatisfy { other, required in
+                required.isMet(by: succeeded.contains(other) ? .succeeded : .skipped)
+            }
+            return runs && succeeded.insert(name).inserted
         }
     }
 

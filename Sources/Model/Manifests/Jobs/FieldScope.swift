@@ -136,10 +136,11 @@ extension JobSpec {
     /// It also warns of overridden fields and of an ignored `#!` line. The tenant's `defaults`
     /// apply to all jobs alike, and so get no warning.
     package func ignoredFields(besides defaults: [String: Value] = [:]) -> [Reason] {
-        let shell = shellOverridingShebang.map { [Reasons.warnings.shebangIgnored($0)] }
-        return (shell ?? []) + overriddenFields(besides: defaults)
+        let shebangWarning = shellOverridingShebang.map { [Reasons.warnings.shebangIgnored($0)] }
+        return (shebangWarning ?? []) + overriddenFields(besides: defaults)
             + mismatches.compactMap { row, mismatch, value in
                 let name = row.field.name
+                // The default is decoded and encoded again, so that its spelling does not matter.
                 if let given = defaults[name],
                     (row.field.encoded(in: Self(lenient: [name: given])) ?? given) == value
                 {

@@ -33,10 +33,7 @@ extension HookSpec {
         for value in values where value.contains("*") {
             found.append(texts.hookValueNotPattern(value.forDisplay))
         }
-        for text in patterns
-        where text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*")
-            || text.contains("]*") || text.contains("]+")
-        {
+        for text in patterns where Self.looksLikeRegex(text) {
             found.append(texts.hookPatternNotRegex(text.forDisplay))
         }
         if part.text == "/ref", expectsGitHubPushes {
@@ -61,6 +58,10 @@ extension HookSpec {
         return found
     }
 
+    private static func looksLikeRegex(_ text: String) -> Bool {
+        text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*") || text.contains("]*")
+            || text.contains("]+")
+    }
     /// Whether this is a GitHub webhook whose conditions name no event other than `push`.
     ///
     /// A push has a full `ref` such as `refs/heads/main`, while some other events have a short one.

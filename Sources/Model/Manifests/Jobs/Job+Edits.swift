@@ -41,9 +41,8 @@ extension Job {
                 parts.append(part)
                 continue
             }
-            if (parts[index].until ?? .endOfTime) < (part.until ?? .endOfTime) {
-                parts[index].until = part.until
-            }
+            let endsLater = (part.until ?? .endOfTime) > (parts[index].until ?? .endOfTime)
+            if endsLater { parts[index].until = part.until }
         }
         job.pause = Pause(parts, since: job.pause?.since ?? time)
         return job
@@ -152,6 +151,7 @@ extension Job {
             )
         )
         guard eras.count > JobSpec.eraLimit else { return }
+        // Drop the oldest era that no pending change of the jitter needs, or else the oldest.
         let needed = jitterChanges.filter { $0.isPending(at: time) }.map(\.former)
         eras.remove(at: eras.dropLast().firstIndex { !needed.contains($0) } ?? 0)
     }

@@ -23,8 +23,8 @@ extension JobSpec {
             members.report(\.isSerial, Reasons.jobs.serialNeedsOverlap())
         }
         guard schedule != nil || isFollower else { return }
-        let starts = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
-        for name in Set(starts.flatMap(flow.missingParameters)).sorted() {
+        let valuesOfEachSchedule = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
+        for name in Set(valuesOfEachSchedule.flatMap(flow.missingParameters)).sorted() {
             members.report(\.parameters, Reasons.jobs.parameterNeedsDefault(name))
         }
     }
@@ -61,7 +61,7 @@ extension JobSpec {
         } else if hasFlow, task.commandStrings.contains(where: \.namesInput) {
             location.report(Reasons.jobs.inputInCommand())
         } else if case .sql(let sql) = task,
-            sql.connection.namesInput || hasFlow && sql.statement.namesInput
+            sql.connection.namesInput || (hasFlow && sql.statement.namesInput)
         {
             location.report(Reasons.jobs.inputInStatement())
         }

@@ -16,8 +16,8 @@ extension JobSpec {
                 found.template.jsonPlaceholders.compactMap { warning($0, found.field) }
             }
         let nameWarnings = dataWithBraces.flatMap { found -> [Reason] in
-            let known = fills(found.template) ? [] : found.template.names
-            return known.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
+            let unfilled = fills(found.template) ? [] : found.template.names
+            return unfilled.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
                 + found.template.unknownNames.map {
                     Reasons.warnings.nameNotFilled(found.field, $0.forDisplay)
                 }
@@ -76,20 +76,20 @@ extension JobSpec {
     ///
     /// Fields that the tenant's `defaults` set get no warning.
     func overriddenFields(besides defaults: [String: Value]) -> [Reason] {
-        let (retrying, window) = (Self.name(of: \.retries), Self.name(of: \.catchUpWindow))
+        let (retriesField, windowField) = (Self.name(of: \.retries), Self.name(of: \.catchUpWindow))
         var found: [Reason] = []
         if retries.limit == 0, retries.backoff != RetryPolicy.blank.backoff,
-            defaults[retrying] == nil
+            defaults[retriesField] == nil
         {
-            let backoff = "\(retrying).\(RetryPolicy.name(of: \.backoff))"
-            let limit = "\(retrying).\(RetryPolicy.name(of: \.limit))"
+            let backoff = "\(retriesField).\(RetryPolicy.name(of: \.backoff))"
+            let limit = "\(retriesField).\(RetryPolicy.name(of: \.limit))"
             found.append(Reasons.warnings.overriddenByField(backoff, limit, "0"))
         }
         if schedule != nil, misfire == .skip, catchUpWindow != Self.blank.catchUpWindow,
-            defaults[window] == nil
+            defaults[windowField] == nil
         {
             found.append(
-                Reasons.warnings.overriddenByField(window, Self.name(of: \.misfire), "skip")
+                Reasons.warnings.overriddenByField(windowField, Self.name(of: \.misfire), "skip")
             )
         }
         return found
@@ -111,8 +111,8 @@ extension JobSpec {
     }
 
     /// Returns a warning if the placeholder's value could break the JSON around it.
-    private func warning(_ position: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
-        let name = position.name
+    private func warning(_ placeholder: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
+        let name = placeholder.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
         let isFreeText =
             parameter.map { [.text, .multiline].contains($0.kind) && $0.choices.isEmpty } ?? false
@@ -121,21 +121,21 @@ extension JobSpec {
             name.hasPrefix(InputName.resultPrefix)
             || RunVariable(rawValue: name)?.isTimerVariable == true
         if let parameter, parameter.kind == .number, parameter.choices.isEmpty,
-            !position.isInString,
+            !placeholder.isInString,
             parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])
         {
             return Reasons.warnings.numberInJSON(field, name, "-?(0|[1-9][0-9]*)([.][0-9]+)?")
         }
         guard isFreeText || isExternal else { return nil }
-        if position.isInString {
-            return position.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
+        if placeholder.isInString {
+            return placeholder.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
         }
         if isFreeText {
             return parameter?.patternAdmits(anyOf: ["a", "1,2", #"1,"a":2"#, #""a","b""#]) == true
                 ? Reasons.warnings.textInJSON(field, name, escaped) : nil
         }
         // A timer's payload was checked to be one JSON value. A webhook's body may be any text.
-        if name == InputName.payload, hook == nil, !position.isEscaped { return nil }
+        if name == InputName.payload, hook == nil, !placeholder.isEscaped { return nil }
         return Reasons.warnings.valueInJSON(field, name, escaped)
     }
 }

@@ -59,27 +59,29 @@ package enum OutlineCodec {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
         var kind = TaskKind.shell
-        var placeholder = placeholderCommand
+        var stub = placeholderCommand
         let isValid = scanner.forEachField { key, scanner in
             if key == TaskKind.container.rawValue {
                 kind = .container
-                placeholder = JSON.bytes(.string(ImageName.placeholder.text))
+                stub = JSON.bytes(.string(ImageName.placeholder.text))
             }
             if key == TaskKind.pod.rawValue {
                 var cluster = PodSite.defaultName
-                defer { placeholder = JSON.bytes(PodTask(anyOf: cluster).encoded) }
                 kind = .pod
-                return scanner.forEachField { key, scanner in
+                let isPodValid = scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
                     guard key == clusterName else { return true }
                     cluster = JSON.parseIfValid(Array(body[value]))?.string ?? ""
                     return true
                 }
+                stub = JSON.bytes(PodTask(anyOf: cluster).encoded)
+                return isPodValid
             }
             if key == TaskKind.worker.rawValue {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
+                    // An unknown field is kept, so that decoding the outline reports it.
                     if workerFields[key] != false { append(key, body[value], to: &worker) }
                     return true
                 }
@@ -90,7 +92,7 @@ package enum OutlineCodec {
         }
         // A spec without a task would be invalid.
         if worker.isEmpty {
-            append(kind.rawValue, placeholder[...], to: &spec)
+            append(kind.rawValue, stub[...], to: &spec)
         } else {
             append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
         }

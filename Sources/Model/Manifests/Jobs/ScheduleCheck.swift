@@ -21,12 +21,12 @@ enum ScheduleCheck {
             }
         }
         guard let zones = members.location.context.zones else { return }
-        let isKnown =
+        let isZoneValid =
             !members.isRead(\.timeZone)
             || isZone(written.timeZone, in: zones, at: members.location(of: \.timeZone))
-        if isKnown { checkBounds(of: spec, in: zones, MappingMembers(members)) }
+        if isZoneValid { checkBounds(of: spec, in: zones, MappingMembers(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
-        let zone = isKnown ? written.timeZone : "UTC"
+        let zone = isZoneValid ? written.timeZone : "UTC"
         check(text, zone: zone, in: zones, at: members.location(of: \.schedules))
         for text in Schedule.alternatives(in: body) {
             check(spec.rules, of: text, MappingMembers(members))
@@ -68,6 +68,7 @@ enum ScheduleCheck {
         guard !bounds.isUnbounded, let text = spec.schedule else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         // Times that depend on a hashed `H` field or on a calendar are not known here.
+        // A schedule that is due every second then checks the bounds alone.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }

@@ -59,10 +59,13 @@ struct Clause {
 
     /// Whether the clause is complete, so that no part of `other` could be meant for it as well.
     func standsAlone(beside other: Self) -> Bool {
-        (times != nil || interval != nil) && except == nil && namesDays == other.namesDays
-            && (months == nil) == (other.months == nil) && !skipsPeriods
-            && (interval == nil || other.interval == nil || namesDays
-                || (window == nil) == (other.window == nil))
+        let namesTimes = times != nil || interval != nil
+        let namesDatesAlike =
+            namesDays == other.namesDays && (months == nil) == (other.months == nil)
+        let onlyOneHasWindow = (window == nil) != (other.window == nil)
+        let mayShareWindow =
+            interval != nil && other.interval != nil && !namesDays && onlyOneHasWindow
+        return namesTimes && namesDatesAlike && except == nil && !skipsPeriods && !mayShareWindow
     }
 
     private var namesDays: Bool { days != nil || period != nil || months != nil || except != nil }
@@ -103,15 +106,13 @@ struct Clause {
             guard window == nil, minutesPast == nil else { throw .unclearInterval }
             return Self.fields(for: times?.map(\.minuteOfDay) ?? [0])
         }
-        guard times == nil, minutesPast == nil || interval.unit == .hour && window == nil else {
-            throw .unclearInterval
-        }
+        let allowsMinutesPast = interval.unit == .hour && window == nil
+        guard times == nil, minutesPast == nil || allowsMinutesPast else { throw .unclearInterval }
         if let window {
             let (start, end) = (window.from.minuteOfDay, window.to.minuteOfDay)
             // The hours after midnight may belong to either day.
-            guard interval.unit != .second, start < end || start > end && isEveryDay else {
-                throw .unclearInterval
-            }
+            let isDayClear = start < end || (start > end && isEveryDay)
+            guard interval.unit != .second, isDayClear else { throw .unclearInterval }
             let step = interval.count * (interval.unit == .hour ? 60 : 1)
             let minutes = stride(from: start, through: start < end ? end : end + 1_440, by: step)
             return Self.fields(for: minutes.map { $0 % 1_440 })
@@ -183,7 +184,8 @@ struct Clause {
             return unit == .week ? .weekdays([1]) : .dates(["1"])
         }
         let isWeekly = if case .weekdays = days { true } else { false }
-        guard unit == .day ? !skipsPeriods : isWeekly == (unit == .week) else { throw .unclearDays }
+        let daysFitPeriod = unit == .day ? !skipsPeriods : isWeekly == (unit == .week)
+        guard daysFitPeriod else { throw .unclearDays }
         return days
     }
 

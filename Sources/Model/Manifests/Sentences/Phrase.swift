@@ -73,16 +73,17 @@ struct ClockTime: Equatable {
 
     /// Whether the time is past midnight, so its day is ambiguous, as in "Friday night at 2".
     var isAfterMidnight: Bool {
-        (half == .night || half == .evening) && hour <= 12 && hour % 12 < (half == .night ? 5 : 1)
+        guard half == .night || half == .evening, hour <= 12 else { return false }
+        return hour % 12 < (half == .night ? 5 : 1)
     }
 
     private var couldBePM: Bool { half == nil && !hasLeadingZero && (1...11).contains(hour) }
 
     /// Whether this time or `next` might mean the afternoon, as in "9 to 5" and "2 and 5pm".
     func isAmbiguous(before next: Self) -> Bool {
-        if next.couldBePM || next.half == nil && next.hour == 12 {
+        if next.couldBePM || (next.half == nil && next.hour == 12) {
             return hour <= 12 && next.minuteOfDay <= minuteOfDay
         }
-        return couldBePM && next.half != nil && minuteOfDay + 720 < next.minuteOfDay
+        return couldBePM && next.half != nil && minuteOfDay + 12 * 60 < next.minuteOfDay
     }
 }

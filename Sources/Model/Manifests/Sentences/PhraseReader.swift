@@ -120,11 +120,11 @@ extension SentenceWords {
         if accept("weekday") {
             return counts.allSatisfy { $0 <= 1 } ? [.days(.dates(dates.map { $0 + "W" }))] : nil
         }
-        let isDay = accept("day")
+        let hasWordDay = accept("day")
         // "Every 15th at 9" and "every 2nd of the month" are dates nonetheless.
         let endsPhrase = ["", "at", ","].contains(next) || next.contains(":")
-        let isDate = counts[0] > 2 && endsPhrase || next == "of" && rest.contains("month")
-        guard !couldBeInterval || !isDay && isDate else { return nil }
+        let isDate = (counts[0] > 2 && endsPhrase) || (next == "of" && rest.contains("month"))
+        if couldBeInterval, hasWordDay || !isDate { return nil }
         return [.days(.dates(dates))]
     }
 
@@ -192,15 +192,16 @@ extension SentenceWords {
         let isAfterEvery = accept("every")
         let half = partOfDay()
         let isDaily = isAfterEvery && half != nil
-        var isAfterAt = false
-        var count = 0
+        var wordsLeftAfterLastTime = 0
         let times = list { words -> [ClockTime]? in
             // In "at 9 15", the second number is not an hour.
             let hasOwnAt = words.accept("at")
-            let isSeparate = hasOwnAt || isAfterAt && words.rest.count < count
-            guard var time = words.time(in: half, mayBeBare: isSeparate) else { return nil }
+            let followsSeparator = words.rest.count < wordsLeftAfterLastTime
+            guard var time = words.time(in: half, mayBeBare: hasOwnAt || followsSeparator) else {
+                return nil
+            }
             time.hasOwnAt = hasOwnAt
-            (isAfterAt, count) = (true, words.rest.count)
+            wordsLeftAfterLastTime = words.rest.count
             return [time]
         }
         // "Every 1:30" may be an interval.
@@ -212,7 +213,7 @@ extension SentenceWords {
     fileprivate mutating func window() -> [Phrase]? {
         let isBetween = accept("between")
         accept("from")
-        guard let start = time(), accept("to") || isBetween && accept("and"), let end = time(),
+        guard let start = time(), accept("to") || (isBetween && accept("and")), let end = time(),
             next != "of", !Self.months.contains(next)
         else { return nil }
         return [.window(from: start, to: end)]
@@ -223,14 +224,14 @@ extension SentenceWords {
     fileprivate mutating func minutesPast() -> [Phrase]? {
         if accept("on the hour") { return [.minutesPast([0])] }
         accept("at")
-        var isMarked = accept("minute")
+        var isMarkedAsMinutes = accept("minute")
         let minutes = list(needsSeparator: true) { words -> [Int]? in
-            isMarked = isMarked || words.next.hasPrefix(":")
+            isMarkedAsMinutes = isMarkedAsMinutes || words.next.hasPrefix(":")
             return words.take { ["half": 30, "quarter": 15][$0] ?? Int($0.trimmingPrefix(":")) }.map
             { [$0] }
         }
         guard let minutes, minutes.allSatisfy({ $0 < 60 }),
-            accept("minute past", "past") || isMarked
+            accept("minute past", "past") || isMarkedAsMinutes
         else { return nil }
         accept("the hour")
         return [.minutesPast(minutes)]
@@ -253,7 +254,7 @@ extension SentenceWords {
             return ClockTime(hour: 12, minute: 0, half: half == nil ? .am : .night)
         }
         guard let parts = take({ $0.split(separator: ":", omittingEmptySubsequences: false) }),
-            parts.count == 1 || parts.count == 2 && parts[1].count == 2, parts[0].count <= 2,
+            parts.count == 1 || (parts.count == 2 && parts[1].count == 2), parts[0].count <= 2,
             let hour = Int(parts[0]), hour < 24, let minute = parts.count == 1 ? 0 : Int(parts[1]),
             minute < 60,
             !["st", "nd", "rd", "th"].contains(next)

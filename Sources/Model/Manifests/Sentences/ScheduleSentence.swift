@@ -45,8 +45,9 @@ package enum ScheduleSentence {
         guard !text.utf8.contains(where: "*?=".utf8.contains), !text.trimmed.hasPrefix("@") else {
             return false
         }
+        // Cron's first two fields have no colon, and no letter but the `H` of a hashed value.
         let start = text.split(maxSplits: 2, whereSeparator: \.isWhitespace).prefix(2).joined()
-        return start.contains { $0 == ":" || $0.isLetter && $0 != "H" }
+        return start.contains { $0 == ":" || ($0.isLetter && $0 != "H") }
     }
 
     private static func lines(

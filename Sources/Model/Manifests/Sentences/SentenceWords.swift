@@ -142,6 +142,7 @@ struct SentenceWords {
         let halves: [Substring: String] = [
             "凌晨": "am", "早上": "am", "上午": "am", "下午": "pm", "晚上": "at night",
         ]
+        // In turn: filler words, weekdays, numerals, months, days of the month, and times of day.
         let text = text.replacing(/跑?一次|执行|运行/, with: "").replacing(
             /(?:周|星期)([一二三四五六日](?:[、到至]?[一二三四五六日])*)/
         ) { match in

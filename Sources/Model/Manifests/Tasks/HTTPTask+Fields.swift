@@ -153,7 +153,7 @@ extension HTTPTask: Document {
         }
         // A line break would smuggle in further headers.
         let isLine = text.unicodeScalars.allSatisfy {
-            $0.value >= 0x20 && $0.value != 0x7F || $0 == "\t"
+            ($0.value >= 0x20 && $0.value != 0x7F) || $0 == "\t"
         }
         guard isLine else {
             return "a header cannot contain control characters; remove them"
@@ -269,11 +269,11 @@ extension Format<String> {
         text(bytes: Limits.urlBytes)
             .only("a URL such as https://example.org/hook, percent-encoded") { url in
                 let hasSpace = url.utf8.contains(UInt8(ascii: " "))
-                let tight =
+                let withoutPadding =
                     hasSpace ? url.replacing(" }}", with: "}}").replacing("{{ ", with: "{{") : url
                 guard let first = authority(of: url)?.utf8.first else { return false }
                 return first != UInt8(ascii: ":")
-                    && tight.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+                    && withoutPadding.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
             }
             .checked { url, location in
                 let authority = authority(of: url) ?? ""

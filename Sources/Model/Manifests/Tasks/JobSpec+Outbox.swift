@@ -18,8 +18,8 @@ extension JobSpec {
     /// Reports the fields that would interrupt an outbox, drain it twice, or have no effect on it.
     static func checkOutbox(_ spec: Self, _ members: MappingMembers<Self>) {
         guard let task = spec.task.sqlTask, task.outbox != nil else { return }
-        var plain = SQLTask(connection: task.connection, statement: task.statement)
-        (plain.password, plain.outbox) = (task.password, task.outbox)
+        var permittedTask = SQLTask(connection: task.connection, statement: task.statement)
+        (permittedTask.password, permittedTask.outbox) = (task.password, task.outbox)
         let conflicts: [(field: String, isSet: Bool)] = [
             (name(of: \.schedules), spec.schedule != outboxSchedule),
             (name(of: \.overlap), spec.overlap != .queue),
@@ -29,15 +29,15 @@ extension JobSpec {
             (FlowSpec.name(of: \.shards), MappingMembers<FlowSpec>(members).has(\.shards)),
             (TaskKind.message.rawValue, !spec.isOutbox),
         ]
-        let days = ScheduleRules.rows.map(\.field.name).filter {
+        let scheduleRuleFields = ScheduleRules.rows.map(\.field.name).filter {
             members[$0] != nil && $0 != ScheduleRules.name(of: \.jitter)
         }
-        for field in conflicts.filter({ $0.isSet }).map(\.field) + days {
+        for field in conflicts.filter({ $0.isSet }).map(\.field) + scheduleRuleFields {
             members.location[field].report(Reasons.tasks.notWithOutbox())
         }
-        let usual = SQLTask.format.write(plain).object ?? [:]
+        let permittedFields = SQLTask.format.write(permittedTask).object ?? [:]
         for field in (SQLTask.format.write(task).object ?? [:]).keys.sorted()
-        where usual[field] == nil {
+        where permittedFields[field] == nil {
             members.location[TaskKind.sql.rawValue][field].report(Reasons.tasks.notWithOutbox())
         }
     }

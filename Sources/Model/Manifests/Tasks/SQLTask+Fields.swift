@@ -124,6 +124,7 @@ extension Format<String?> {
     fileprivate static var boundValue: Self {
         let limit = Limits.parameterBytes
         return Self(.oneOf([.scalar(bytes: limit), .null])) { value, location in
+            // SQL's NULL is a valid value, whereas a plain `nil` would mean an error.
             guard value != .null else { return .some(nil) }
             guard let text = value.scalarText else {
                 location.reportInvalid(value, write: "a string, a number, true, false or null")

@@ -101,10 +101,11 @@ extension ShellTask {
             interpreterTokens
             + lines.filter { $0.hasPrefix("set ") }.flatMap { $0.split { " ;".contains($0) } }
         let stopsAtErrors = options.contains {
-            $0 == "errexit" || $0.hasPrefix("-") && $0.contains("e")
+            $0 == "errexit" || ($0.hasPrefix("-") && $0.contains("e"))
         }
         var warnings: [Reason] = []
-        if !stopsAtErrors, lines.count(where: { !$0.hasSuffix("&&") && !$0.hasSuffix("|") }) > 1 {
+        let commandCount = lines.count { !$0.hasSuffix("&&") && !$0.hasSuffix("|") }
+        if !stopsAtErrors, commandCount > 1 {
             warnings.append(Reasons.warnings.linesHideFailure())
         } else if !stopsAtErrors, lines.contains(where: { Self.isSequence(String($0)) }) {
             warnings.append(Reasons.warnings.semicolonHidesFailure())

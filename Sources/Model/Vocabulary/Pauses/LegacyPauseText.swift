@@ -25,8 +25,9 @@ enum LegacyPauseText {
     private static func shortened(_ part: Pause.Part, to limit: Int) -> Pause.Part {
         var part = part
         let label = part.owner.kind == .window ? part.reason.lastIndex(of: "(") : nil
-        let kept = part.owner == .user ? part.reason.endIndex : label ?? part.reason.startIndex
-        part.reason = String(part.reason[..<kept]).truncated(to: limit) + part.reason[kept...]
+        let keptFrom = part.owner == .user ? part.reason.endIndex : label ?? part.reason.startIndex
+        part.reason =
+            String(part.reason[..<keptFrom]).truncated(to: limit) + part.reason[keptFrom...]
         return part
     }
 

@@ -38,13 +38,15 @@ package struct FairShare: Equatable, Sendable {
 
     /// The room for a holder that has `held`, while `free` places are not in use.
     package func room(holding held: Occupancy.Count, free: Int) -> Room {
-        let ofTenant =
-            amongTenants ? share(of: free + held.ofTenant, leavesOne: true) - held.ofTenant : free
-        if ofTenant <= 0, lendsReserve, free > max(1, (free + held.ofTenant) / divisor / 2) {
+        let openToTenant = free + held.ofTenant
+        let tenantRoom =
+            amongTenants ? share(of: openToTenant, leavesOne: true) - held.ofTenant : free
+        let halfOfReserve = max(1, openToTenant / divisor / 2)
+        if tenantRoom <= 0, lendsReserve, free > halfOfReserve {
             return Room(count: held.own == 0 ? 1 : 0, isTenantFull: false)
         }
-        let own = share(of: ofTenant + held.own, leavesOne: amongHolders) - held.own
-        return Room(count: max(0, own), isTenantFull: ofTenant <= 0)
+        let ownRoom = share(of: tenantRoom + held.own, leavesOne: amongHolders) - held.own
+        return Room(count: max(0, ownRoom), isTenantFull: tenantRoom <= 0)
     }
 
     /// The share of one tenant in `places`, and that of one holder, if the others hold nothing.

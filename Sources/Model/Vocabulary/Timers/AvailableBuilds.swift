@@ -81,6 +81,7 @@ package struct AvailableBuilds: Equatable, Sendable {
         // The timer has already waited before an earlier attempt.
         if newest < build, fallback != .allowed { return true }
         let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
-        return wait >= min(limit, deadline.map { $0 / 2 } ?? limit)
+        guard let deadline else { return wait >= limit }
+        return wait >= min(limit, deadline / 2)
     }
 }

@@ -61,7 +61,8 @@ extension TimerRecord {
             return TimerFailure(String(label), message: text)
         }
         let last = attempts.suffix(started).last { !$0.state.isOpen }
-        if mayHaveCompleted, last?.finishedAt != at || last?.state == .lost {
+        let isExplainedByLastAttempt = last?.finishedAt == at && last?.state != .lost
+        if mayHaveCompleted, !isExplainedByLastAttempt {
             return TimerFailure("may have run before a restore")
         }
         if waitsForOwnBuild {

@@ -110,6 +110,7 @@ extension RunID {
     /// Creates a timer's run ID: a ULID with the timer's hash and the claim's nonce as its random
     /// bits.
     package init(at now: Instant, _ keyHash: TimerHash, _ nonce: ClaimNonce) {
+        // Each word supplies its high 40 bits: 40 of the hash, then its other 10 and the nonce.
         let keyHash = UInt64(keyHash.rawValue)
         self.init(at: now, (keyHash >> 10) << 24, (keyHash << 30 | nonce.rawValue) << 24)
     }

@@ -63,7 +63,8 @@ package struct ActivityHealth: Sendable {
         guard let error else {
             guard !streaks.isEmpty else { return }
             let rest = former.map { streak in modified(streak) { $0.jobs.subtract(jobs()) } }
-            streaks[activity] = rest?.jobs.isEmpty == false ? rest : nil
+            let hasFailingJobs = rest?.jobs.isEmpty == false
+            streaks[activity] = hasFailingJobs ? rest : nil
             return
         }
         failureCounts[activity, default: 0] += 1

@@ -59,13 +59,10 @@ package final class ActivityMonitor: Sendable {
         while pause == .zero ? !Task.isCancelled : await Task.pause(for: pause) {
             let start = SystemClock.monotonic
             let hasSucceeded = await attempt(work, pass)
-            let cooldown =
-                work.isSlow && interval >= .seconds(60)
-                ? start.duration(to: SystemClock.monotonic) * 20 : .zero
-            pause =
-                hasSucceeded
-                ? max(interval, cooldown)
-                : max(Self.shortestRetry, min(interval, max(Self.retryInterval, cooldown)))
+            let isThrottled = work.isSlow && interval >= .seconds(60)
+            let cooldown = isThrottled ? start.duration(to: SystemClock.monotonic) * 20 : .zero
+            let retryDelay = min(interval, max(Self.retryInterval, cooldown))
+            pause = hasSucceeded ? max(interval, cooldown) : max(Self.shortestRetry, retryDelay)
         }
     }
 
