@@ -31,7 +31,8 @@ extension NodeContext {
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
         // The rest of the grace is worth using only while the session is still trusted.
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
-        if case let unmailed = mailings.mailCount, unmailed > 0 {
+        let unmailed = mailings.mailCount
+        if unmailed > 0 {
             log.error("message.not-sent", ["runs": "\(unmailed)", "why": "the node is stopping"])
         }
         await sessions.close()

@@ -6,6 +6,8 @@ internal import Vocabulary
 extension RunManager {
     /// How long a stop waits for each clean-up that the next runner could do as well.
     private static let cleanupTimeout = Duration.seconds(5)
+    /// How long a stop waits for the log store before unwritten output is dropped.
+    private static let logTimeout = Duration.seconds(5)
 
     /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
     /// and their logs closed; later orders are given back.
@@ -64,7 +66,7 @@ extension RunManager {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
         guard logWriter.logs.isEmpty else {
             // An unresponsive sink must not block shutdown forever.
-            return schedule(after: Self.cleanupTimeout) { $0.abandonLogs() }
+            return schedule(after: Self.logTimeout) { $0.abandonLogs() }
         }
         for waiter in exchange(&stopWaiters, with: []) { waiter.resume() }
     }

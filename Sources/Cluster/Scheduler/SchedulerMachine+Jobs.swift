@@ -341,7 +341,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// The time in which all nodes have had their turn, since those of rank 3 and later share one.
+    /// Four staggers, in which all nodes have had their turn at a job outside the lanes.
     var retryDelay: Duration { stagger * 4 }
 
     /// Adjusts the delay between successive nodes' claims to the measured latency and clock skew.

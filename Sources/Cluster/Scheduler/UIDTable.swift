@@ -8,7 +8,7 @@
 ///   removal.
 struct UIDTable: Sendable {
     /// The most slots there can be.
-    static let limit = 1 << 26 - 1
+    static let limit = (1 << Int(slotBits)) - 1
     private static let segmentBits: UInt64 = 12
     /// The low bits of an entry hold its slot plus one, and the others its tag.
     private static let slotBits: UInt32 = 26
@@ -149,7 +149,9 @@ struct UIDTable: Sendable {
     }
 
     private static func segment(of hash: UInt64) -> Int { Int(hash >> (64 - segmentBits)) }
-    private static func slot(of entry: UInt32) -> JobSlot { JobSlot(entry & 0x3FF_FFFF) - 1 }
+    private static func slot(of entry: UInt32) -> JobSlot {
+        JobSlot(entry & ((1 << slotBits) - 1)) - 1
+    }
     private static func tag(of hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash & 0x3F) }
 
     private static func entry(_ slot: JobSlot, _ hash: UInt64) -> UInt32 {

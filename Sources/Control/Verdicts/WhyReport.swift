@@ -9,7 +9,7 @@ package struct WhyReport: Equatable, Sendable {
     /// The longest delay that counts as on time; a fallback node always starts later than this.
     static let onTimeLimit = Duration.milliseconds(200)
     private static let listedPoolHolders = 3
-    /// No setting and no backfill helps while a run outlasts this many of the job's times.
+    /// A run that outlasts this many of its job's intervals counts as stuck.
     private static let stuckRunIntervals = 10
 
     package private(set) var verdict = WhyVerdict.pending
@@ -409,6 +409,7 @@ package struct WhyReport: Equatable, Sendable {
         {
             remedies.append(.init(.look, "rota run kill \(run.id)", Reasons.remedies.endRun()))
             let interval = facts.after.map(facts.at.duration(to:))
+            // No setting and no backfill helps while the run is stuck.
             if let interval, run.claimedAt + interval * Self.stuckRunIntervals < facts.now {
                 return
             }

@@ -118,9 +118,14 @@ struct LeaderElection {
         let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
         let wasLastToLeave = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
         handOverFailed = wasLastToLeave && record.node.isEmpty
-        var wait = hasLeft ? Self.takeoverDelay : .zero
-        if unfitness > 0 || wasLastToLeave { wait = Self.takeoverDelay * 2 }
-        if !isVacant { wait = NotifierRecord.stallTimeout }
+        let wait: Duration =
+            if !isVacant {
+                NotifierRecord.stallTimeout
+            } else if unfitness > 0 || wasLastToLeave {
+                Self.takeoverDelay * 2
+            } else {
+                hasLeft ? Self.takeoverDelay : .zero
+            }
         return isStandby && since.duration(to: now) >= wait
     }
 

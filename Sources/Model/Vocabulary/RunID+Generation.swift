@@ -1,7 +1,7 @@
 // Generation of run IDs.
 
 extension RunID {
-    static var length: Int { 26 }
+    package static var length: Int { 26 }
     private static let alphabet = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ".utf8)
 
     /// Generates a ULID: 48 bits of milliseconds, then 80 random bits.

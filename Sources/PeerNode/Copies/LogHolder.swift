@@ -5,7 +5,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Lets nodes query and add to this node's own logs, its copies of others', and logs from backups.
+/// Gives access to this node's own logs, its copies of others' logs, and logs from backups.
 ///
 /// A log's origin is the node that wrote it, and its holders are the nodes that store it.
 final class LogHolder: Sendable {

@@ -1,7 +1,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// Orders the jobs with timers to claim by when they become due, and then by their last turn.
+/// Orders jobs by when their timers become due, and those that are due by their last turn.
 ///
 /// Due jobs are grouped by the slots that they compete for: those of an app's workers, or the
 /// node's own, for which the app is `nil`.

@@ -267,6 +267,7 @@ extension StoreFile {
 }
 
 extension TimerClaim {
+    /// The parameters of ``StoreFile/firstClaimable``, in order.
     func values(at now: Instant) -> [SQLValue] {
         [
             .instant(earliest), .instant(now), .instant(now - takeoverDelay),

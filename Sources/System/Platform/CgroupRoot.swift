@@ -162,7 +162,8 @@ package struct CgroupRoot: Equatable, Sendable {
         return folder
     }
 
-    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes it.
+    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes
+    /// `folder`.
     package func release(_ folder: CgroupFolder) {
         // Processes forked meanwhile are caught by the next iteration.
         for _ in 0..<100 {

@@ -1,7 +1,7 @@
 internal import CLinux
 internal import Glibc
 
-/// A single-writer, append-only file of lines that survives a crash, but maybe not a power failure.
+/// An append-only file of lines with one writer; it survives a crash of the process, not the host.
 ///
 /// Nothing is synced to disk. A crash or a full disk during a write may leave a partial line, so
 /// every entry starts on a new line.

@@ -18,7 +18,6 @@ package enum RunChoice: CaseIterable, Sendable {
     private static let searchLimit = 1_000
     /// How many waiting runs an error names if there are several.
     private static let namedLimit = 5
-    private static let idLength = 26
 
     /// Resolves `given`, a run id or a job name, to a run id.
     ///
@@ -108,7 +107,7 @@ package enum RunChoice: CaseIterable, Sendable {
         if self == .running, WaitingStarts.isID(word) { return true }
         // An id may be typed in lowercase. It begins with a timestamp, and so with a digit.
         let isShapedLikeOne =
-            word.utf8.count == Self.idLength && word.first?.isNumber == true
+            word.utf8.count == RunID.length && word.first?.isNumber == true
             && word.allSatisfy { $0.isLetter || $0.isNumber }
         return isShapedLikeOne || !ObjectKey.isValid(name: word)
     }

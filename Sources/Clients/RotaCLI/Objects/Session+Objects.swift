@@ -61,7 +61,7 @@ extension Session {
         report(message, object: item.value, as: item.content.title)
     }
 
-    /// Prints one line for each object that `plan` changes.
+    /// Prints what `plan` changes in each object, and how many stay unchanged.
     func printPlan(_ plan: AppliedView) { printWrapped(plan.text(settings.styler), indent: 6) }
 
     func write(_ text: String, to path: String) throws(Failure) {

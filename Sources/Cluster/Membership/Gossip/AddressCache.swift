@@ -6,7 +6,7 @@ internal import Vocabulary
 /// Resolves and caches the address strings given by peers and operators.
 ///
 /// A host name is resolved on a dedicated thread, and stands for all its addresses, which may
-/// change between lookups. One DNS name for the whole cluster can so replace a list of members.
+/// change between lookups. One DNS name for the whole cluster can therefore replace a list.
 final class AddressCache: Sendable {
     typealias LookUp = @Sendable (_ host: String, _ port: UInt16) async -> [SocketAddress]
 

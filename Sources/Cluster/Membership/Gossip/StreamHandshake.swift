@@ -1,7 +1,6 @@
 // The plaintext handshake that opens a stream, and the keys derived from it.
 
 internal import Sealing
-internal import Vocabulary
 
 /// The first 48 bytes that each side sends, client first.
 ///
@@ -51,7 +50,10 @@ extension StreamHandshake {
     }
 
     /// The cluster's fingerprint in hexadecimal, for display.
-    var clusterFingerprint: String { String(Digest(high: cluster, low: 0).description.prefix(16)) }
+    var clusterFingerprint: String {
+        let digits = String(cluster, radix: 16)
+        return String(repeating: "0", count: 16 - digits.count) + digits
+    }
 }
 
 /// The keys of one stream's two directions.

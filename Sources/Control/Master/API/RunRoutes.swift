@@ -173,17 +173,12 @@ extension RunFilter {
         }
         guard let cursor = query.page.cursor else { return }
         let characters = UInt8(ascii: "0")...UInt8(ascii: "Z")
-        guard cursor.utf8.count == RunID.textLength, cursor.utf8.allSatisfy(characters.contains)
+        guard cursor.utf8.count == RunID.length, cursor.utf8.allSatisfy(characters.contains)
         else {
             throw Problem.invalidCursor(cursor)
         }
         before = RunID(cursor)
     }
-}
-
-extension RunID {
-    /// The number of characters in every id.
-    static let textLength = 26
 }
 
 extension Problem {

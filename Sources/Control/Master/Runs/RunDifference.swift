@@ -92,7 +92,7 @@ enum RunDifference {
             return word.count <= 3 && dateWords.contains(Array(word))
         }
         // The word has only letters and digits, and `| 0x20` makes a letter lowercase.
-        return word.count == RunID.textLength || word.allSatisfy { $0 | 0x20 <= UInt8(ascii: "f") }
+        return word.count == RunID.length || word.allSatisfy { $0 | 0x20 <= UInt8(ascii: "f") }
     }
 }
 

@@ -58,7 +58,8 @@ extension Editor {
 
     /// Performs all of `updates` in one commit, or none of them.
     ///
-    /// If another edit comes first, it begins again, up to ten times, unless versions are expected.
+    /// If another edit comes first, it begins again, up to ten times, unless every update expects
+    /// an exact version.
     ///
     /// - Returns: One result for each update, in order.
     /// - Throws: The first refusal. That of an update is located under `#/items`.
@@ -114,12 +115,13 @@ extension Editor {
             return try planned.map { present, plan in
                 let result = if let edit = plan.edit { written[edit.key] } else { present }
                 guard let record = result else { throw Problems.edits.commitEmpty() }
-                var action: Manifest.Action = present == nil ? .create : .update
-                if record.isDeleted { action = .delete }
-                if plan.edit == nil { action = .unchanged }
+                let change: Manifest.Action =
+                    if record.isDeleted { .delete } else if present == nil { .create } else {
+                        .update
+                    }
                 return WrittenObject(
                     record: record,
-                    action: action,
+                    action: plan.edit == nil ? .unchanged : change,
                     diff: plan.diff,
                     warnings: plan.warnings
                 )

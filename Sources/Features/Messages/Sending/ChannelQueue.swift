@@ -327,8 +327,9 @@ extension Message {
         OrderingKey(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
-    /// The most attempts without a response after which a costly message is still repeated.
-    private static let unansweredLimit = 3
+    /// Beyond this many attempts of any outcome, a costly message that may have been sent already
+    /// is not repeated when another attempt gets no response.
+    private static let repeatLimit = 3
 
     /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.
     fileprivate mutating func record(_ attempt: Attempt, isPhone: Bool) {
@@ -345,7 +346,7 @@ extension Message {
             // A duplicate alert is better than none, but other duplicates only cost money.
             let isLast = isTriedOnce || isSentOnce || (isPhone && !isOfIncident)
             let isExhausted =
-                tries > Self.unansweredLimit && mayBeSent && (isPhone || !isOfIncident)
+                tries > Self.repeatLimit && mayBeSent && (isPhone || !isOfIncident)
             state = isLast || isExhausted ? .unknown : .waiting
             if state == .waiting { mayBeSent = true }
         }
