@@ -365,6 +365,7 @@ package struct GossipMachine: Sendable {
     /// The `sender` value for responses, which includes the wall clock time.
     var responseSender: Sender { modified(sender) { $0.health.wallClock = wallClock } }
 
+    /// Whether the machine has started and has not finished leaving.
     var isRunning: Bool { deadlines.pushPull != nil }
 
     var ownStatement: Statement { Statement(me, by: me.name) }

@@ -30,7 +30,7 @@ import Vocabulary
     }
 
     @Test func `cannot grow beyond what a job may hold`() {
-        // 22 doublings make 4 MiB; 15 make 32 KiB, which exceeds 1 MiB only when used 40 times.
+        // 22 doublings make 4 MiB; 15 make 32 KiB, and 40 uses of that exceed 1 MiB.
         let doubled = [("A", "x")] + Array(repeating: ("A", "$(A)$(A)"), count: 22)
         #expect(job(doubled, []).refusal?.contains("exceed 1048576 bytes") == true)
         let repeated = job(Array(doubled.prefix(16)), Array(repeating: "$(A)", count: 40))

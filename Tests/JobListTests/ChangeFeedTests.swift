@@ -74,7 +74,7 @@ import Vocabulary
                 "delete job-000018 1.23", "bookmark 1.23",
             ]
         )
-        // The listing has all jobs but those two, and then come the five items above.
+        // The listing lacks jobs 18 and 19, and then come the five items above.
         #expect(words.count == 18 + 5)
     }
 

@@ -62,7 +62,6 @@ struct `Starts that wait` {
             try await cli.cluster.putJob("billed", ["worker": ["app": "shop", "handler": "bill"]])
             await cli.done("job run billed")
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
-            // Now `holder` takes the only slot of the pool.
             await cli.done("job cancel billed")
 
             await cli.done("job cancel pooled")

@@ -53,7 +53,8 @@ import Vocabulary
     }
 
     @Test func `is lost only if the executor is gone, or idle beyond doubt`() {
-        // The watch allows 90 s of silence or idleness, or 600 s if the executor was never busy.
+        // The watch allows 90 s of silence. It allows 90 s of idleness too, or 600 s if the
+        // executor was never busy.
         #expect(secondOfGivingUp { _ in .unsupported } == nil)
         #expect(secondOfGivingUp { $0 <= 5 ? .busy : .unsupported } == 95)
         #expect(secondOfGivingUp { _ in .busy } == nil)

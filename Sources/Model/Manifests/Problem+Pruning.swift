@@ -1,15 +1,8 @@
 // The refusals that keep `rota apply --prune` from deleting every object of a kind or set.
-//
-// Pruning deletes objects that have no manifest. A set is a named group that is applied together.
 
 package import Vocabulary
 
 extension Problem {
-    /// The refusal to delete a whole set, which guards against applying an empty folder by mistake.
-    package static func wouldEmptySet(_ applySet: String) -> Self {
-        Problems.manifests.wouldEmptySet(applySet).at("#/items", Problems.manifests.noManifest())
-    }
-
     /// Returns a refusal for each kind in `pruned`, or for the applied set, that would be emptied
     /// because the manifests, which define `subjects`, have no object for it.
     package static func problems(
@@ -21,15 +14,16 @@ extension Problem {
         guard let applySet = assignment.applySet else {
             return kinds.filter { !subjects.contains(.object($0)) }.map(wouldPruneAll)
         }
-        return kinds.isEmpty || subjects.contains { $0 != .tenant } ? [] : [wouldEmptySet(applySet)]
+        guard !kinds.isEmpty, subjects.allSatisfy({ $0 == .tenant }) else { return [] }
+        // Probably an empty folder is being applied by mistake.
+        let refusal = Problems.manifests.wouldEmptySet(applySet)
+        return [refusal.at("#/items", Problems.manifests.noManifest())]
     }
 
     /// The refusal to prune a kind that no manifest names, which would delete all its objects.
     package static func wouldPruneAll(_ kind: ManifestKind) -> Self {
         let word = kind.rawValue
-        return Problems.manifests.wouldPruneAll(word, kind.plural).at(
-            "#/items",
-            Problems.manifests.noManifestOfKind(word)
-        )
+        return Problems.manifests.wouldPruneAll(word, kind.plural)
+            .at("#/items", Problems.manifests.noManifestOfKind(word))
     }
 }

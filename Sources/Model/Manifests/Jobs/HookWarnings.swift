@@ -62,6 +62,7 @@ extension HookSpec {
         text.hasPrefix("^") || text.hasSuffix("$") || text.contains("/.*") || text.contains("]*")
             || text.contains("]+")
     }
+
     /// Whether this is a GitHub webhook whose conditions name no event other than `push`.
     ///
     /// A push has a full `ref` such as `refs/heads/main`, while some other events have a short one.
