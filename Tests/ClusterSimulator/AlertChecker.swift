@@ -25,12 +25,12 @@ struct AlertChecker {
     private var failingPeriods: [Incident.Topic: [FailingPeriod]] = [:]
     /// The runs that another attempt has followed.
     private var retried: Set<RunID> = []
-    /// The runs that have ended twice, because a late report replaced their loss.
+    /// The runs that have ended twice, first as lost and then by a late report.
     private var reportedLate: Set<RunID> = []
     /// The jobs that had a run killed by `overlap: replace`.
     ///
     /// That may count as failing, so they are left out of the checks.
-    private var replaced: Set<String> = []
+    private var jobsWithOverlapKills: Set<String> = []
     private var lastClaims: [ObjectKey: Int64] = [:]
 
     init(_ alerting: Alerting) {
@@ -46,12 +46,15 @@ struct AlertChecker {
         }
         reportedLate = Set(ends.map(\.run).filter(\.ending.replacesLoss).map(\.id))
         for (run, consequence) in ends {
-            // A loss that was replaced later is judged by what followed it at that time.
-            let isReplacedLoss = reportedLate.contains(run.id) && !run.ending.replacesLoss
-            if consequence == .attempt, !isReplacedLoss { retried.insert(run.id) }
-            if run.kill?.author == KillOrder.replaceAuthor { replaced.insert(run.name.name) }
+            // A loss that a late report overturned is judged by what followed it at that time.
+            let isOverturnedLoss = reportedLate.contains(run.id) && !run.ending.replacesLoss
+            let plansAnotherAttempt = consequence == .attempt
+            if plansAnotherAttempt, !isOverturnedLoss { retried.insert(run.id) }
+            if run.kill?.author == KillOrder.replaceAuthor {
+                jobsWithOverlapKills.insert(run.name.name)
+            }
             if run.ending.replacesLoss { withdrawLoss(of: run) }
-            let isRetried = isReplacedLoss ? consequence == .attempt : retried.contains(run.id)
+            let isRetried = isOverturnedLoss ? plansAnotherAttempt : retried.contains(run.id)
             guard !isRetried, let time = run.finishedAt else { continue }
             if RunState.failures.contains(run.state) {
                 fail(run, at: time)
@@ -73,10 +76,13 @@ struct AlertChecker {
     /// Ends the failing period that consists only of the loss of `run`, which had another outcome.
     private mutating func withdrawLoss(of run: RunRecord) {
         let topic = run.topic(.lost)
-        guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil,
-            failingPeriod.run.id == run.id,
-            failingPeriod.from == run.finishedAt, run.state != .lost, !run.state.isSuccessful
-        else { return }
+        guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil else {
+            return
+        }
+        let isOnlyThisLoss = failingPeriod.run.id == run.id && failingPeriod.from == run.finishedAt
+        // A success is left to `succeed(_:at:)`.
+        let hasOtherOutcome = run.state != .lost && !run.state.isSuccessful
+        guard isOnlyThisLoss, hasOtherOutcome else { return }
         failingPeriod.until = run.finishedAt
         failingPeriods[topic] = (failingPeriods[topic]?.dropLast() ?? []) + [failingPeriod]
     }
@@ -179,7 +185,9 @@ struct AlertChecker {
     private func check(_ topic: Incident.Topic, _ incident: Incident?, isTold: Bool) {
         let now = world.now
         let lasted = now - lastChange(of: topic)
-        guard lasted > .seconds(10), !replaced.contains(topic.subject), let key = topic.job else {
+        guard lasted > .seconds(10), !jobsWithOverlapKills.contains(topic.subject),
+            let key = topic.job
+        else {
             return
         }
         guard world.job(key) != nil else { return }
@@ -216,12 +224,14 @@ struct AlertChecker {
             } else if endedIncidents.contains(alert.incident) {
                 report("A4", alert.subject, at: time, "an alert comes after its end")
             }
-            guard [.failed, .lost].contains(alert.kind), !replaced.contains(alert.subject) else {
+            guard [.failed, .lost].contains(alert.kind),
+                !jobsWithOverlapKills.contains(alert.subject)
+            else {
                 continue
             }
             let run = RunID(message.run)
-            let isReplacedLoss = alert.kind == .lost && reportedLate.contains(run)
-            if message.isFiringAlert, retried.contains(run), !isReplacedLoss {
+            let isOverturnedLoss = alert.kind == .lost && reportedLate.contains(run)
+            if message.isFiringAlert, retried.contains(run), !isOverturnedLoss {
                 report("A5", alert.subject, at: time, "is told as \(alert.kind), and was retried")
             }
             let ends = (failingPeriods[topic] ?? []).compactMap(\.until)

@@ -11,7 +11,8 @@ extension World {
     static let backlog = 10
     private static let calendar = "freeze"
 
-    /// The periods of the calendar, in milliseconds since 1970: the first third of six hours.
+    /// The periods of the calendar, in milliseconds since 1970: the first 20 minutes of each of
+    /// six consecutive hours, beginning with the hour of the epoch.
     var blackouts: [Range<Int64>] {
         let first = epoch.unixMilliseconds / .hours(1)
         return (first..<first + 6).map { Int64.hours($0)..<Int64.hours($0) + Int64.minutes(20) }

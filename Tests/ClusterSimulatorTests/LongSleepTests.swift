@@ -111,7 +111,7 @@ import Vocabulary
     }
 
     @Test
-    func `a planned pause covers its start but not its end, and allows manual starts`()
+    func `a planned pause skips its start, not its end, and delays backfills, not manual runs`()
         throws
     {
         var setup = Setup()
@@ -142,6 +142,7 @@ import Vocabulary
         world.run(until: .hours(2) + .minutes(59))
         #expect(world.store.model.runs.map(\.cause) == [.manual(by: "somebody")])
         world.run(until: .hours(4) + .minutes(1))
+        // The backfill of hour -1 has waited for the pause to end. Hours 1 and 2 are skipped.
         let scheduled = world.store.model.runs.filter { $0.cause != .manual(by: "somebody") }
         #expect(
             scheduled.map(\.key.scheduledTime).sorted() == [-1, 3, 4].map { instant(hour: $0) }
@@ -150,18 +151,20 @@ import Vocabulary
         #expect(skips.allSatisfy { $0.reason == .paused } && skips.map(\.count).reduce(0, +) == 2)
     }
 
-    @Test func `a job with store_loss skip skips what no node could claim`() {
+    @Test func `store_loss skip still runs the latest time if the nodes were off, not the store`() {
         var spec = spec("30 * * * *", .latest)
         spec.storeLoss = .skip
         let world = world(spec)
         #expect(world.evidence.violations == [])
         let found = verdicts(world)
-        // The nodes were off, not the store: nobody knows of an absence before they started.
+        // No node has seen the store fail, so the usual catch-up applies.
         #expect(found.runs == [instant(hour: 24, minute: 30)])
         #expect(found.skipped == [.misfire: 23])
     }
 
-    @Test func `is the same on one host, where the store knows that the processes are gone`() {
+    @Test
+    func `the latest time runs on one host too, where the store knows that the processes are gone`()
+    {
         let world = world(spec("*/10 * * * *", .latest), isOnOneHost: true)
         #expect(world.evidence.violations == [])
         #expect(verdicts(world).runs.count == 1)

@@ -82,6 +82,7 @@ import Vocabulary
                 posting: auditWrite("backfill")
             )
             _ = try await store.kill(fixture.killOrder(run), posting: auditWrite("kill"))
+            // The log must keep the order of the calls even if the clock is set back.
             fixture.clock.advance(by: .seconds(-1))
             _ = try await store.commit(
                 [removal],
@@ -144,6 +145,8 @@ import Vocabulary
             #expect(totals.duration.count == 2 && totals.failures == 1)
             #expect(totals.duration.sum == 3_000 && totals.duration.longest == 2_000)
         }
+        // `count` limits only the closed runs. `ids` is newest first, so this expects the open run
+        // and the latest closed one. The open run is lost once its session has expired.
         let recent = try await fixture.other.recentRuns(of: [job.uid, UID("none")], count: 1)
         #expect(
             recent.runs.mapValues { $0.map(\.id) } == [job.uid: Array(ids[...1])]

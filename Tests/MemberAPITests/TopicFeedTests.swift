@@ -147,6 +147,9 @@ import Vocabulary
             version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive)
         )
         let gone = "\(Instant(unixMilliseconds: 1_700_000_000_123))"
+        // An app's tag is `app.TENANT:APP` or `gone.TENANT:APP`. Without a tenant, it belongs to
+        // `default` if its value is a build number or a time, as that of `app.mail` is. So
+        // `app.tier` is a user's own tag, which every tenant sees.
         node.tags = [
             "app.shop:cart": "1", "gone.shop:old": gone, "app.shop/eu:cart": "2", "app.mail": "0",
             "gone.fax": gone, "app.bank:pay": "3", "rota.tenants": "bank,default,shop",

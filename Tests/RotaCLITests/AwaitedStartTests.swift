@@ -88,10 +88,12 @@ import Testing
     }
 
     @Test func `the deletion of its job ends the wait`() async {
+        // Routes without an answer here respond with 404, as the job's do after its deletion.
         #expect(await wait(master([Self.runs: [empty]])) == .notFound)
     }
 
-    @Test func `a job without shards has succeeded, even if that is learned late`() async {
+    @Test func `a start that succeeds without a run is done, even if that is learned late`() async {
+        // A job that turns out to have zero shards has no run; only the graph shows its outcome.
         let system = master([
             Self.runs: [empty], Self.starts: [empty], Self.graph: [unavailable, step("succeeded")],
         ])

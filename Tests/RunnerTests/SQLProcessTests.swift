@@ -153,6 +153,7 @@ import Vocabulary
         }
         #expect(try await fixture.run(orders[0]).state == .succeeded)
         #expect(try await fixture.log(of: orders[0]).contains("out ***\t***"))
+        // The rows contain the secret parameter. Masking would alter the message, so it fails.
         let report = try await fixture.run(orders[1])
         #expect(report.state == .failed && report.reason.hasPrefix("nothing was sent"))
     }
@@ -212,6 +213,7 @@ import Vocabulary
         var request = try SQLRequest(task, for: order, values: values, rule: HostRule())
         request.wantsTable = true
         #expect(SQLRequest(request.value) == request)
+        // The fixture's order is for attempt 2 of the job "nightly".
         #expect(request.task.password == "nightly" && request.task.parameters == ["2", nil])
     }
 }

@@ -133,7 +133,8 @@ actor WorkLoop {
                 open[id]?.isStopped = true
                 cancel(id)
             }
-            if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
+            let exitsIfUnresponsive = entry.run.offer.deaf == "exit"
+            if exitsIfUnresponsive, let end = entry.graceEnd, end < now {
                 logOnce("run \(id) ignores its cancellation; the process ends")
                 _exit(Self.ignoredCancellationExitCode)
             }
@@ -166,7 +167,8 @@ actor WorkLoop {
             if accepted.contains(.report) { begin(.declaration) }
             return
         }
-        // Only the report node is notified that we are leaving, and one address may be many nodes.
+        // Only the node that gets our reports learns that we are leaving. The poll may be waiting
+        // at another one, even behind the same address, which could still offer runs.
         inFlight[.poll]?.cancel()
         let isDone = open.isEmpty && (inFlight.isEmpty || shutdownAt + .seconds(2) < .now)
         if isDone || shutdownAt + grace + Self.cancelGrace < .now { waiter.take()?.resume() }
@@ -207,9 +209,10 @@ actor WorkLoop {
         let next = (node + 1) % connection.urls.count
         if request == .report, reportNode == node { reportNode = next }
         let status = (error as? Connection.ErrorResponse)?.status ?? 0
-        // Behind a single address too, the poll may be waiting at the node that does not answer.
         let hasNoResponse = status == 0
-        if request != .declaration, pollNode == node, next != node || hasNoResponse {
+        // Even with only one address, a new poll may reach another node than the silent one.
+        let mayPollElsewhere = next != node || hasNoResponse
+        if request != .declaration, pollNode == node, mayPollElsewhere {
             pollNode = next
             inFlight[.poll]?.cancel()
         }
@@ -226,12 +229,14 @@ actor WorkLoop {
         // A new token takes a moment to reach every node.
         let isTokenRejected = status == 401 && began + .seconds(3) < .now
         let isPermanent = isTokenRejected || [400, 403, 404, 413, 422].contains(status)
+        // A poll can wait long for its first response, so an accepted report ends its startup.
         let isAtStartup = !accepted.contains(request == .poll ? .report : request)
         guard isPermanent, isAtStartup, !mayReachNode else {
             return logOnce("\(error); trying again")
         }
         failure = failure ?? WorkerError("\(error)")
         shutdownAt = shutdownAt ?? .now
+        // Tell the node at once that we are leaving, unless it is the report that was rejected.
         needsReport = request != .report
     }
 

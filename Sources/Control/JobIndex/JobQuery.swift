@@ -65,10 +65,11 @@ package struct JobQuery: Sendable {
     private mutating func term(_ word: Substring) throws -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
             let text = String(word.filter { $0 != "\"" })
-            // A word in quotes, or one such as `!important`, is searched for as it is.
-            let isTerm =
+            // An unquoted pattern, such as `*-backup`, also selects jobs by name. Any other word,
+            // even `!important`, is only searched for as text.
+            let isNamePattern =
                 !word.contains("\"") && !JobSelector.isName(String(text.trimmingPrefix("!")))
-            guard isTerm else { return [Self.mentions(text)] }
+            guard isNamePattern else { return [Self.mentions(text)] }
             let selector = JobSelector([text])
             return [Self.mentions(text), { selector.matches($0.job.candidate) }]
         }

@@ -61,18 +61,19 @@ package struct EventClassifier {
         if let kind = event.details.split(whereSeparator: \.isNewline).first {
             categories[String(kind), default: 0] += 1
         }
-        // A make-up workday is included in a work calendar, but not in a calendar of days off.
+        // A work calendar includes make-up workdays and excludes the other events. Any other
+        // calendar does the opposite, so there it is a make-up workday that may be excluded.
         let isMakeUpWorkday = event.marker == .workday
         let isIncludedByKind = isWorkCalendar ? isMakeUpWorkday : !isMakeUpWorkday
         if !found.isEmpty || isIncludedByKind {
             included.append(event)
-        } else if isDayOff(event) {
+        } else if passesDaysOffFilter(event) {
             excluded.append(event)
         }
     }
 
-    /// Whether `event` is a day off; also records which strings of `daysOff` it matched.
-    private mutating func isDayOff(_ event: AllDayEvent) -> Bool {
+    /// Whether `daysOff` is empty or `event` contains one of its strings, which are then recorded.
+    private mutating func passesDaysOffFilter(_ event: AllDayEvent) -> Bool {
         let found = daysOff.filter { event.summary.contains($0) || event.details.contains($0) }
         matched.formUnion(found)
         return daysOff.isEmpty || !found.isEmpty

@@ -30,15 +30,20 @@ struct HistoryRoutes: RouteGroup {
         let start = try start(of: request.query)
         let limit = min(request.query.page.limit ?? 50, Self.pageLimit)
         let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
+        // The job whose schedule this one follows: the first of its chain, or else itself.
         let first = try await why.firstJob(of: record, job)
         // Pending work is read before runs, so a start that is claimed meanwhile is not left out.
         var facts = try await pendingWork(of: record, job, first: first, as: caller(request))
         try await addRuns(of: record.uid, through: start.time, limit: limit, to: &facts)
         facts.skips = try await skips(of: record.uid, through: start.time, limit: limit, &facts)
         if job.spec.isFollower {
-            let root = first.record.uid
             facts.common.mayReadFirstJob = caller(request).filter.admits(first.record.key.name)
-            facts.chainSkips = try await skips(of: root, through: start.time, limit: limit, &facts)
+            facts.chainSkips = try await skips(
+                of: first.record.uid,
+                through: start.time,
+                limit: limit,
+                &facts
+            )
         }
         try await addSteps(of: record.uid, through: start.time, limit: limit, to: &facts)
         facts.versions = try await versions(of: record.key.name, as: caller(request))
@@ -95,14 +100,15 @@ struct HistoryRoutes: RouteGroup {
         first: (record: ObjectRecord, job: Job),
         as caller: Caller
     ) async throws -> HistoryFacts {
-        let (now, root) = (master.clock.now, first.record.uid)
+        let now = master.clock.now
         let timeline = try await why.timeline(of: first.record, first.job)
         let schedule = timeline.scheduleInForce(at: now, of: job)
         var common = WhyFacts(of: record, job, at: now, by: schedule, now: now)
-        common.cursor = try await master.store.cursors(of: [root])[root]
+        common.cursor = try await master.store.cursors(of: [first.record.uid])[first.record.uid]
         common.waiting = try await master.store.pendingStarts(of: record.uid)
         common.placement = Placement(of: record, job, among: master.members)
-        if job.spec.isFollower { common.chainRoot = (first.record.key.name, false) }
+        // `HistoryFacts` sets `isExpected` for each scheduled time.
+        if job.spec.isFollower { common.chainRoot = (first.record.key.name, isExpected: false) }
         if !common.waiting.isEmpty {
             common.openRuns = try await master.runsInProgress(of: record.uid)
         }
@@ -122,6 +128,7 @@ struct HistoryRoutes: RouteGroup {
         limit: Int,
         to facts: inout HistoryFacts
     ) async throws {
+        // With one run per time, two extra leave more than a page after the oldest is dropped.
         var filter = RunFilter.matching(job: job, through: end, limit: max(limit, 50) + 2)
         filter.isByScheduledTime = true
         var count = 0
@@ -129,10 +136,14 @@ struct HistoryRoutes: RouteGroup {
             let runs = try await master.runs(filter)
             var times = Dictionary(grouping: runs, by: \.key.scheduledTime)
             let isFull = runs.count == filter.limit
-            // The oldest time of a full read may have more runs.
+            // The oldest time of a full read may have more runs. Drop it if there are others.
             if isFull, let last = runs.last {
-                times[last.key.scheduledTime] =
-                    times.count > 1 ? nil : try await completing(runs, of: last.key.unsharded)
+                let time = last.key.scheduledTime
+                if times.count > 1 {
+                    times.removeValue(forKey: time)
+                } else {
+                    times[time] = try await completing(runs, of: last.key.unsharded)
+                }
             }
             facts.runs.merge(times) { $1 }
             count += times.values.joined().count
@@ -177,7 +188,9 @@ struct HistoryRoutes: RouteGroup {
     ) async throws -> [SkipRange] {
         let older = try await master.store.newestSkips(of: job, through: end, limit: limit + 1)
         if older.count > limit, let last = older.last {
-            facts.markUnread(before: min(last.through, last.from + .milliseconds(1)))
+            // A range begins just after `from`, but never later than `through`.
+            let oldestCovered = min(last.through, last.from + .milliseconds(1))
+            facts.markUnread(before: oldestCovered)
         }
         return try await why.skips(of: job, covering: end).skips.filter { $0.through > end } + older
     }

@@ -108,12 +108,14 @@ extension AppService {
             let (name, pointer, written) = (names[index], "#/items/\(index)", item["spec"] ?? [:])
             do {
                 if let listed = item["formerly"] {
-                    // Even in an invalid list, these names keep their jobs from being paused.
                     let valid = (listed.array ?? [listed]).compactMap(\.string).filter {
                         ObjectKey.isValid(name: $0) && !names.contains($0)
                     }
+                    // Even if the list is refused, its valid names keep their jobs from being
+                    // paused. It may be refused for its length, so keep up to twice the limit.
                     code.formerNames[name] = Array(valid.prefix(2 * Self.formerNameLimit))
-                    guard valid.count == listed.array?.count, valid.count <= Self.formerNameLimit
+                    let isListOfValidNames = valid.count == listed.array?.count
+                    guard isListOfValidNames, valid.count <= Self.formerNameLimit
                     else { throw Problems.apps.formerNamesInvalid(pointer, Self.formerNameLimit) }
                 }
                 try item.rejectUnknownMembers(["kind", "name", "spec", "formerly"], at: pointer)
@@ -124,7 +126,8 @@ extension AppService {
                 if names[..<index].contains(name) { throw Problems.apps.declaredTwice(name) }
                 let implied: Value = ["worker": ["app": .string(app), "handler": .string(name)]]
                 let value = implied.patched(by: written)
-                // The commit is checked anyway; this avoids "shell and worker: write one of them".
+                // The app's scope is enforced again later. Checking it before parsing reports a
+                // forbidden `shell` as such, and not as a conflict with the implied `worker`.
                 let fields = JobSpec.table.names.filter { value[$0] != nil }
                 try AppScope(caller)?.requireListed(fields, of: name)
                 let full = defaults.completing(value, replacing: nil)

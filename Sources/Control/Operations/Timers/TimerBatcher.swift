@@ -93,11 +93,13 @@ final class TimerBatcher: OperationService {
             max(Double(changes.count) / Self.changesPerCommit, Double(bytes) / Self.bytesPerCommit),
             keys: changes.flatMap(\.keys)
         )
-        return try await commits.submit(changes, taking: share, for: key) {
-            self.commitLimit(of: key.tenant)
-        } commit: {
-            await self.commit($0, key, posting: [])
-        }.get()
+        return try await commits.submit(
+            changes,
+            taking: share,
+            for: key,
+            commitLimit: { self.commitLimit(of: key.tenant) },
+            commit: { await self.commit($0, key, posting: []) }
+        ).get()
     }
 
     /// Under a quota, each commit must know how many timers the one before has added.
@@ -123,7 +125,8 @@ final class TimerBatcher: OperationService {
                 .change(changes, revision: key.revision, capacity: capacity),
                 of: key.job
             )
-            // A sender that is told to try again cannot always be recognized when it does.
+            // The store recognizes a webhook delivery that we repeat, but not always one that its
+            // sender repeats. So deliveries are retried here if their outcome is unknown.
             let outcome = try await repeatingUnknownOutcome(if: changes.allSatisfy(\.isDelivery)) {
                 () throws(StoreError) in try await store.timers(order, posting: writes)
             }

@@ -20,16 +20,17 @@ extension EtcdLeaseStore {
 
     /// Writes the backed-up records, or returns `false` if one of their jobs was just created.
     private func write(past: [RunEvent]) async throws(StoreError) -> Bool {
-        var slice = slice()
-        try await load(jobs: past.jobs, into: &slice)
+        // The part of the store's data that this batch needs.
+        var loaded = slice()
+        try await load(jobs: past.jobs, into: &loaded)
         cache.forget(past.jobs, session: nil)
         // Read the runs at the latest revision.
-        slice.revision = 0
-        try await load(runs: past.runIDs, into: &slice)
-        var model = slice.model
+        loaded.revision = 0
+        try await load(runs: past.runIDs, into: &loaded)
+        var model = loaded.model
         model.restore(past: past, at: gateway.clock)
-        let delta = StoreDelta(from: slice.model, to: model)
-        var operations = slice.policyWrites(delta)
+        let delta = StoreDelta(from: loaded.model, to: model)
+        var operations = loaded.policyWrites(delta)
         for run in delta.runs.put {
             let record = run.value.record
             operations += [
@@ -38,8 +39,12 @@ extension EtcdLeaseStore {
             ]
         }
         guard !operations.isEmpty else { return true }
-        let width = EtcdTransaction.width - Self.restoreBatchSize
+        // Conditions and operations share etcd's limit, so leave room for a condition per record.
+        let operationLimit = EtcdTransaction.width - Self.restoreBatchSize
         let areNew = delta.cursors.put.map { KeyCondition.isAbsent(keys.cursor($0.key)) }
-        return try await send(EtcdTransaction.grouped(operations, width: width), if: areNew)
+        return try await send(
+            EtcdTransaction.grouped(operations, width: operationLimit),
+            if: areNew
+        )
     }
 }
