@@ -49,7 +49,7 @@ import Vocabulary
                 guard let list = queue.takeList(&jobs) else { return nil }
                 let start = Instant(unixSeconds: list.second)
                 queue.requeue(
-                    list.slots.map { ($0, list.isWhole ? start : model[$0]?.at ?? start) },
+                    list.slots.map { ($0, list.isOnFullSecond ? start : model[$0]?.at ?? start) },
                     &jobs
                 )
             }

@@ -176,7 +176,7 @@ import Vocabulary
             "\(jobs.uid(of: slot)): \(jobs[record: slot].phase)"
         }
         while let list = fires.takeList(&jobs) {
-            lines.append("\(list.second) \(list.isWhole): \(list.slots.sorted())")
+            lines.append("\(list.second) \(list.isOnFullSecond): \(list.slots.sorted())")
         }
         return lines
     }
