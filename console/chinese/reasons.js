@@ -367,7 +367,7 @@ export default {
     '"{name}" 不能用作名称。',
     '请使用 a-z、0-9，首字符之后还可用 . _ / -；最多 127 个字符；斜杠之间不能只有一两个点',
   ],
-  'name-malformed': '不符合 [a-z0-9][a-z0-9._/-]*，或含有 ..',
+  'name-malformed': '不符合 [a-z0-9][a-z0-9._/-]*，或含有空的、. 或 .. 路径段',
   'would-prune-all': [
     '没有清单包含{kind:word}，因此所有{kind:word}都将被删除。',
     '请列出要保留的{kind:word}；若确要删除：rota {kind} rm',

@@ -51,7 +51,7 @@ package final class ManifestProblems: Catalogue {
     )
     package let nameMalformed = PlainSentence(
         "name-malformed",
-        "a name must match [a-z0-9][a-z0-9._/-]*, without . or .. segments"
+        "a name must match [a-z0-9][a-z0-9._/-]*, without empty, . or .. segments"
     )
     package let wouldPruneAll = ProblemType<String, String>(
         "would-prune-all",

@@ -59,7 +59,7 @@ struct BackfillCommand: CommandHandler {
         return try await submit(options, timeCount: plan.items.count, for: name)
     }
 
-    /// Requests the backfill in batches, until it covers the `timeCount` scheduled times of the plan.
+    /// Requests the backfill in batches, until it covers the plan's `timeCount` times.
     ///
     /// If a batch fails, the earlier ones stay, and rerunning the command continues from there.
     /// With `--wait`, this also waits for the backfill to finish.
