@@ -126,9 +126,10 @@ class GuideReader:
         text = page.text
         for written, local in self.replacements.items():
             text = text.replace(written, local)
-        for language, block in FENCE.findall(re.sub(r"https?://[\w.-]*example\.com(:\d+)?", self.server.url, text)):
+        blocks = FENCE.findall(re.sub(r"https?://[\w.-]*example\.com(:\d+)?", self.server.url, text))
+        for (language, block), as_written in zip(blocks, page.blocks, strict=True):
             if language == "console":
-                if re.search(only, block):
+                if re.search(only, as_written):
                     self.follow_commands(block)
             elif name := FILE_NAME.match(block):
                 path = self.home / name[1]
