@@ -13,31 +13,42 @@ struct RunConclusion: Equatable {
     private(set) var next: Attempt?
     /// Why the scheduled time is skipped, if its task never began and may not begin any more.
     private(set) var skip: SkipReason?
+    /// Whether the timer waits again, without using a retry, for the build of the app that set it.
+    private(set) var awaitsOwnBuild = false
 
     struct Attempt: Equatable {
         let cause: Cause
         let lineage: Lineage
     }
 
+    /// What the store knows about the attempt that has ended.
+    struct Facts {
+        /// The attempts that have been used before this one.
+        let lineage: Lineage
+        let hasKillOrder: Bool
+        /// Whether the attempt before this one has asked to be run again.
+        let wasPostponed: Bool
+        /// Whether it is of a timer, and ran in an older build of the app than the one that set it.
+        var isOnOlderBuild = false
+    }
+
     /// - Parameters:
     ///   - report: What the run's node, or the node that took it over, knows.
-    ///   - lineage: The attempts that have been used before this one.
-    ///   - wasPostponed: Whether the attempt before this one has asked to be run again.
-    ///   - policy: The job's settings; `nil` if nothing may follow, as after a kill order.
-    init(
-        of report: Completion,
-        _ lineage: Lineage,
-        wasPostponed: Bool = false,
-        under policy: ClaimPolicy?
-    ) {
+    ///   - facts: What the store knows.
+    ///   - policy: The job's settings; `nil` if nothing may follow, as for a deleted job.
+    init(of report: Completion, _ facts: Facts, under policy: ClaimPolicy?) {
         end = report
         // That attempt had work left, which neither this one nor a retry would ever reach.
-        if wasPostponed, report.ending.isCommittedEarlier {
+        if facts.wasPostponed, report.ending.isCommittedEarlier {
             end.state = .failed
             end.ending = RunEnding(Reasons.endings.committedBeforePostponement())
             return
         }
-        guard let policy, !report.isFinal else { return }
+        // A run with a kill order was meant to stop, however it ended.
+        guard let policy, !facts.hasKillOrder else { return }
+        awaitsOwnBuild = facts.isOnOlderBuild && report.ending.isPayloadUnreadable
+        guard !awaitsOwnBuild, !report.isFinal else { return }
+        let lineage = facts.lineage
         let restart = Attempt(cause: .nodeLoss(of: report.run), lineage: lineage)
         let retry = lineage.retry(of: report.run, under: policy)
         let repetition = lineage.repetition(of: report.run, under: policy)

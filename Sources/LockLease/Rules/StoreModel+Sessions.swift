@@ -214,14 +214,12 @@ extension StoreModel {
 
     /// Decides how `report` is recorded for `run`, and what follows.
     func conclusion(of run: StoredRun, _ report: Completion) -> RunConclusion {
-        // A run with a kill order was meant to stop, however it ended.
-        let policy = run.record.kill == nil ? liveJob(run.record.key.job)?.policy : nil
-        return RunConclusion(
-            of: report,
-            run.lineage,
-            wasPostponed: run.followsReturn,
-            under: policy
+        let facts = RunConclusion.Facts(
+            lineage: run.lineage,
+            hasKillOrder: run.record.kill != nil,
+            wasPostponed: run.followsReturn
         )
+        return RunConclusion(of: report, facts, under: liveJob(run.record.key.job)?.policy)
     }
 
     /// Stores the outcome of `run` and emits its end event, without scheduling what follows.

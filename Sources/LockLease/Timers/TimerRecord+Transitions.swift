@@ -180,17 +180,16 @@ extension TimerRecord {
     /// Ends the current run; `policy` has the job's retry settings, and `nil` forbids a retry.
     mutating func end(_ report: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard var attempt = attempts.popLast() else { return }
-        let policy = attempt.kill == nil ? policy : nil
-        let lineage = Lineage(retries: retries, losses: losses)
         let previous = attempts.suffix(max(0, started - 1)).last {
             $0.state != .returned || $0.ending.isPostponement || $0.ending.isInterruption
         }
-        let conclusion = RunConclusion(
-            of: report,
-            lineage,
+        let facts = RunConclusion.Facts(
+            lineage: Lineage(retries: retries, losses: losses),
+            hasKillOrder: attempt.kill != nil,
             wasPostponed: previous?.ending.isPostponement == true,
-            under: policy
+            isOnOlderBuild: buildFallback.isOnOlderBuild
         )
+        let conclusion = RunConclusion(of: report, facts, under: policy)
         let completion = conclusion.end
         attempt.state = completion.state
         attempt.exit = completion.exit
@@ -206,7 +205,7 @@ extension TimerRecord {
         if let next { return beginRound(next, at: now) }
         guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
-        if policy != nil, buildFallback.isOnOlderBuild, completion.ending.isPayloadUnreadable {
+        if conclusion.awaitsOwnBuild {
             buildFallback = .exhausted
             return enter(.waiting, at: now)
         }
