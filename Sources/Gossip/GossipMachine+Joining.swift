@@ -29,7 +29,12 @@ extension GossipMachine {
         let known = Set(contacts)
         let others = addresses.filter { $0 != me.address && !known.contains($0) }
         let added = others.prefix(max(0, Self.contactLimit - contacts.count)).withoutDuplicates
-        contacts += added
+        // Only the last `reapedContacts` entries are ever displaced, so `addresses` go before them.
+        let (reaped, listed) = (contacts.suffix(reapedContacts), Set(addresses))
+        let displaceable = reaped.filter { !listed.contains($0) }
+        contacts = Array(contacts.dropLast(reapedContacts)) + reaped.filter(listed.contains)
+        contacts += added + displaceable
+        reapedContacts = displaceable.count
         guard !added.isEmpty, isRunning, !isLeaving else { return }
         deadlines.joins.insert(now, at: 0)
     }

@@ -53,6 +53,32 @@ import Vocabulary
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
 
+    /// Elsewhere: the addresses of replaced hosts displace the only one that still answers.
+    ///
+    /// The second address is that of the first member to be forgotten, and so is known already.
+    @Test(arguments: ["10.0.0.1:1", "10.1.0.0:1"])
+    func `an address from the store is kept, however many members are forgotten`(address: String) {
+        var tuning = GossipTuning()
+        tuning.probesNewcomers = false
+        tuning.failedRetention = .seconds(1)
+        let me = Simulator.member(NodeName("me"), PeerAddress("10.0.0.0:1"), bootEpoch: 5)
+        var machine = GossipMachine(me: me, contacts: [], position: .start, tuning: tuning, seed: 1)
+        var now = MonotonicInstant(sinceBoot: .seconds(100))
+        _ = machine.handle(.start, at: now)
+        let (fromStore, hosts) = (PeerAddress(address), 200)
+        for host in 0..<hosts {
+            let failure = statement(about: "host\(host)", at: "10.1.0.\(host):1", .failed)
+            _ = machine.handle(.packet([failure], from: stranger), at: now)
+            // Failed members are forgotten once a minute.
+            now = now.advanced(by: .seconds(61))
+            _ = machine.handle(.wake, at: now)
+            if host == 0 { _ = machine.handle(.addContacts([fromStore]), at: now) }
+        }
+        #expect(machine.contacts.contains(PeerAddress("10.1.0.\(hosts - 1):1")))
+        #expect(machine.contacts.count < hosts)
+        #expect(machine.contacts.contains(fromStore))
+    }
+
     /// Elsewhere: members that left are never dialled again, although they have returned unnoticed.
     @Test func `members that left are rediscovered after an unnoticed return`() {
         let cluster = joined(5, seed: 3)
