@@ -92,7 +92,7 @@ def kill_all(cluster, workers, start, count, chance, pause):
             except (OSError, ValueError):
                 continue
         kills[kind] += 1
-        if kills.total() % 50 == 0:
+        if kills.total() % 50 == 0 or kills.total() == count:
             open_runs.append(len(list(cluster.all("runs", state="running"))))
             print(f"  {kills.total()} kills, {open_runs[-1]} runs open")
     return kills, open_runs
