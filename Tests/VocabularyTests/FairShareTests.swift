@@ -28,6 +28,23 @@ import Vocabulary
         #expect(rule.limits(of: places).holder == expected)
     }
 
+    @Test(arguments: [(1, 1), (2, 1), (4, 3), (5, 3), (64, 48)])
+    func `is about three quarters for timers`(places: Int, expected: Int) {
+        #expect(FairShare.forTimers(of: places) == expected)
+    }
+
+    @Test func `of a round may be exceeded by its last item, and is not used by other tenants`() {
+        var share = RoundShare(limit: 10)
+        let items = [("a", 9), ("a", 100), ("a", 1), ("b", 10), ("b", 1)]
+        let taken = items.map { tenant, size in share.take(size, for: tenant) }
+        #expect(taken == [true, true, false, true, false])
+    }
+
+    @Test func `puts every tenant's first item before any second one`() {
+        let ordered = TenantTurns.ordered([["a3", "a1", "a2"], ["c1"], ["b2", "b1"]]) { $0 }
+        #expect(ordered == ["a1", "b1", "c1", "a2", "b2", "a3"])
+    }
+
     @Test(arguments: [3, 4, 16, 48, 64, 1_000])
     func `leaves a slot for another job, and for another tenant whatever one does`(places: Int) {
         var held = Occupancy()

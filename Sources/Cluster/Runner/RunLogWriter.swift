@@ -59,7 +59,11 @@ final class RunLogWriter {
 
     /// Adds task output to the log, and stops reading from the task while too much is buffered.
     func collect(_ bytes: [UInt8], from stream: LogStream, of run: RunID) {
-        let share = max(Self.smallestShare, Self.outageBytes / max(1, logs.count))
+        let share = FairShare.ofBuffer(
+            Self.outageBytes,
+            among: logs.count,
+            minimum: Self.smallestShare
+        )
         guard let output = logs[run] else { return }
         output.append(
             bytes,

@@ -69,11 +69,10 @@ extension SchedulerMachine {
         return slot.map { lanes.jobs.contains($0) && worker(of: $0) == nil } ?? false
     }
 
-    /// How many more run slots a tenant's lane may reserve; it gets about half of the idle ones.
-    ///
-    /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
+    /// How many more run slots a tenant's lane may reserve.
     func laneCapacity(of tenant: String, free: Int, planned: [String: Int] = [:]) -> Int {
-        (free - pendingClaims.reserved(byLaneOf: tenant) - planned[tenant, default: 0] + 1) / 2
+        let reserved = pendingClaims.reserved(byLaneOf: tenant) + planned[tenant, default: 0]
+        return FairShare.forLane(holding: reserved, free: free)
     }
 
     /// Retries the items that waited for their lane, as far as the lane has room.

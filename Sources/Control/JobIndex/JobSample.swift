@@ -16,9 +16,8 @@ package struct JobSample {
 
     /// The chosen jobs, by tenant and name.
     package var jobs: [JobSummary] {
-        tenants.values.flatMap { first(of: $0.jobs).enumerated() }
-            .sorted { ($0.offset, $0.element.key) < ($1.offset, $1.element.key) }
-            .prefix(limit).map(\.element).sorted { $0.key < $1.key }
+        let inTurns = TenantTurns.ordered(tenants.values.map { first(of: $0.jobs) }, by: \.key)
+        return inTurns.prefix(limit).sorted { $0.key < $1.key }
     }
 
     package mutating func add(_ job: JobSummary) {

@@ -4,7 +4,6 @@ package import Gossip
 package import Messages
 package import Operations
 package import Vocabulary
-internal import LockLease
 
 /// The members, with the evidence of why they might not claim a run.
 package struct NodeFacts: Sendable {
@@ -56,7 +55,7 @@ package struct NodeFacts: Sendable {
             let rule = FairShare.runs(amongTenants: hasSeveralTenants, amongJobs: true)
             return rule.room(holding: held, free: free).count > 0
         }
-        let forTimers = TimerUsage.share(of: slots) - count(where: \.isTimer)
+        let forTimers = FairShare.forTimers(of: slots) - count(where: \.isTimer)
         return hasRoom(of: slots - running) { _ in true }
             && (!isTimer || hasRoom(of: forTimers, among: \.isTimer))
     }
@@ -65,7 +64,7 @@ package struct NodeFacts: Sendable {
     func slots(of node: NodeName, for tenant: String, isTimer: Bool) -> SlotUse {
         let load = byName[node]?.load ?? MemberLoad()
         let isShare = isTimer && load.running < load.slots
-        let forTimers = TimerUsage.share(of: Int(load.slots))
+        let forTimers = FairShare.forTimers(of: Int(load.slots))
         let runs = (holders[node] ?? []).filter { $0.isTimer || !isShare }
         return SlotUse(
             node: node,

@@ -51,14 +51,14 @@ struct Inbox: Sendable {
 
     /// The message ids within each tenant's limits; entries of release 0.2.0 count as one tenant.
     private static func shares(of entries: [LedgerEntry]) -> [String] {
-        var used: [String: (messages: Int, bytes: Int)] = [:]
+        var messages = RoundShare(limit: messageShare)
+        var bytes = RoundShare(limit: byteShare)
         var ids: Set<String> = []
         for entry in entries {
             let header = JSON.parseIfValid(entry.value) ?? .null
             let tenant = header.text("tenant")
-            let (messages, bytes) = used[tenant] ?? (0, 0)
-            guard messages < messageShare, bytes < byteShare else { continue }
-            used[tenant] = (messages + 1, bytes + min(byteShare, header.count("size") ?? 0))
+            guard bytes.hasRoom(for: tenant), messages.take(for: tenant) else { continue }
+            bytes.add(min(byteShare, header.count("size") ?? 0), for: tenant)
             let name = entry.key.dropFirst(MessageKeys.inbox.count)
             let isWithdrawal = name.hasSuffix(MessageKeys.withdrawal)
             ids.insert(String(isWithdrawal ? name.dropLast(MessageKeys.withdrawal.count) : name))

@@ -230,29 +230,29 @@ struct Outbox {
         at now: Instant
     ) -> [MessageDelivery] {
         var deliveries: [MessageDelivery] = []
-        var changed: [String: Int] = [:]
-        var requests = Dictionary(busy.map { ($0.tenant, 1) }, uniquingKeysWith: +)
+        var changed = RoundShare(limit: Self.changeShare)
+        var requests = RoundShare(limit: Self.requestShare)
+        for key in busy { requests.add(1, for: key.tenant) }
         let keys = queues.keys.sorted()
         rotation = keys.isEmpty ? 0 : (rotation + 1) % keys.count
-        for key in keys[rotation...] + keys[..<rotation]
-        where changed[key.tenant, default: 0] < Self.changeShare {
+        for key in keys[rotation...] + keys[..<rotation] where changed.hasRoom(for: key.tenant) {
             let channel = rules.channels[key]
             let former = changes.count
             if let attempt = responses.removeValue(forKey: key) {
-                if busy.remove(key) != nil { requests[key.tenant, default: 0] -= 1 }
+                if busy.remove(key) != nil { requests.add(-1, for: key.tenant) }
                 finish(attempt, at: key, of: channel?.type, at: now)
             }
             guard !busy.contains(key) else { continue }
             giveUp(self[key].expire(channel?.type, at: now))
-            if mayStart, let channel, requests[key.tenant, default: 0] < Self.requestShare,
+            if mayStart, let channel, requests.hasRoom(for: key.tenant),
                 let delivery = self[key].start(channel, at: now)
             {
                 busy.insert(key)
-                requests[key.tenant, default: 0] += 1
+                requests.add(1, for: key.tenant)
                 recordState(self[key].sending)
                 deliveries.append(delivery)
             }
-            changed[key.tenant, default: 0] += changes.count - former
+            changed.add(changes.count - former, for: key.tenant)
             sendRates[key.description] = self[key].sendRate
             if self[key].messages.isEmpty { queues[key] = nil }
         }

@@ -96,8 +96,9 @@ extension TimerIncident {
     /// The jobs for which the reason of a failure is looked up: twenty of each tenant.
     private static func explainedJobs(among jobs: [UID: TimerSummary.Job]) -> Set<UID> {
         let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
-        let byTenant = Dictionary(grouping: failing) { jobs[$0]?.name?.tenant }
-        return Set(byTenant.values.flatMap { $0.prefix(20) })
+        var share = RoundShare(limit: 20)
+        // Jobs without a name count as one tenant.
+        return Set(failing.filter { share.take(for: jobs[$0]?.name?.tenant ?? "") })
     }
 
     /// Returns the timer problems of the jobs in `summary`.

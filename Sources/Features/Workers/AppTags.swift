@@ -44,9 +44,7 @@ package struct AppTags: Equatable, Sendable {
     private static func interleaved(
         _ tags: [(app: AppName, name: String, value: String)]
     ) -> [(String, String)] {
-        let byTenant = Dictionary(grouping: tags.sorted { $0.name < $1.name }, by: \.app.tenant)
-        return byTenant.values.flatMap { $0.enumerated() }
-            .sorted { ($0.offset, $0.element.name) < ($1.offset, $1.element.name) }
-            .map { ($1.name, $1.value) }
+        let byTenant = Dictionary(grouping: tags, by: \.app.tenant)
+        return TenantTurns.ordered(byTenant.values, by: \.name).map { ($0.name, $0.value) }
     }
 }

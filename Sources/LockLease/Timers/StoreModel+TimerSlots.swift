@@ -14,12 +14,6 @@ package enum TimerUsage {
 
     package static func key(pool: ObjectKey) -> String { key(PoolName(pool)) }
 
-    /// Returns the share of a tenant's `running` quota, or of a node's slots, that timer runs may
-    /// use: three quarters, and at least one.
-    ///
-    /// Timers can wait, whereas a scheduled start that finds no free slot is eventually skipped.
-    package static func share(of whole: Int) -> Int { max(1, whole - (whole - 1) / 4 - 1) }
-
     /// Parses the count stored under one of these keys.
     package static func count(_ bytes: [UInt8]?) -> Int {
         bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
@@ -76,7 +70,7 @@ extension StoreModel {
             let used = TimerUsage.count(value(key))
             admission.usageKeys.append(key)
             if let limit = runQuota(of: tenant)?.running {
-                let share = TimerUsage.share(of: limit)
+                let share = FairShare.forTimers(of: limit)
                 let overShare = ClaimRefusal.timerShare(share, limit: limit)
                 admission.limit(to: share - used, by: overShare, until: nextPoll)
             }

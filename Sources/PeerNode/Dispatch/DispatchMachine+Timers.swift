@@ -226,7 +226,7 @@ extension DispatchMachine {
 
     /// How much is left of the part of this node's slots that timers may take.
     private var freeTimerSlots: Int {
-        TimerUsage.share(of: slots) - scheduler.heldSlots.ofTimers.total - timers.queues.reserved
+        FairShare.forTimers(of: slots) - scheduler.heldSlots.ofTimers.total - timers.queues.reserved
     }
 
     /// Until when a job with a backlog waits to claim as many timers as it still runs, if it does.

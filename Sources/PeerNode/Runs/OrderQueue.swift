@@ -20,8 +20,7 @@ struct OrderQueue {
 
     /// The queue of each tenant, which may still contain removed orders.
     private var byTenant: [String: ArraySlice<RunOrder>] = [:]
-    /// The tenants with orders; the first is next.
-    private var turns: [String] = []
+    private var turns = TenantTurns()
     private var waiting: Set<RunID> = []
     private var unconfirmedBytes = 0
 
@@ -33,13 +32,13 @@ struct OrderQueue {
 
     mutating func add(_ order: RunOrder) {
         guard waiting.insert(order.grant.run).inserted else { return }
-        if byTenant[order.name.tenant] == nil { turns.append(order.name.tenant) }
+        if byTenant[order.name.tenant] == nil { turns.add(order.name.tenant) }
         byTenant[order.name.tenant, default: []].append(order)
     }
 
     /// The orders to send next, which stay queued until they are removed.
     var next: [RunOrder] {
-        let tenants = turns.prefix(Self.batch)
+        let tenants = turns.waiting.prefix(Self.batch)
         var queues = tenants.compactMap { byTenant[$0]?.prefix(Self.batch / tenants.count) }
         var orders: [RunOrder] = []
         orders.reserveCapacity(min(waiting.count, Self.batch))
@@ -65,10 +64,10 @@ struct OrderQueue {
     private mutating func endTurn(of tenant: String) {
         var rest = byTenant.removeValue(forKey: tenant) ?? []
         while let first = rest.first, !contains(first.grant.run) { rest.removeFirst() }
-        turns.removeAll { $0 == tenant }
+        turns.remove(tenant)
         if !rest.isEmpty {
             byTenant[tenant] = rest
-            turns.append(tenant)
+            turns.add(tenant)
         }
     }
 

@@ -104,21 +104,20 @@ extension AlertMachine {
         }
         pending.sort { $0.incident.order < $1.incident.order }
         var messages: [Message] = []
-        var used: [String: Int] = [:]
+        var share = RoundShare(limit: Self.tenantByteBudget)
         for (former, due) in pending {
             let tenant = former.topic.tenant
-            var bytes = used[tenant] ?? 0
-            guard bytes < Self.tenantByteBudget else { continue }
+            guard share.hasRoom(for: tenant) else { continue }
             var incident = former
             if !due.isEmpty { incident.beginRound(due, at: now) { rules.addresses($0, former) } }
-            while bytes < Self.tenantByteBudget, let (listener, isEnd) = incident.takeListener() {
+            while share.hasRoom(for: tenant), let (listener, isEnd) = incident.takeListener() {
                 // Closing messages are not sent by phone call.
                 if isEnd, channel(of: listener, incident)?.type.medium == .call { continue }
                 let next = message(isEnd ? .end : .alert, of: incident, for: listener, at: now)
-                bytes += next.size
+                share.add(next.size, for: tenant)
                 messages.append(next)
             }
-            used[tenant] = bytes + incident.size
+            share.add(incident.size, for: tenant)
             let isOver =
                 incident.closed != nil && incident.pendingListeners.isEmpty
                 && incident.listeners.isEmpty

@@ -79,12 +79,12 @@ package struct AlertMachine: Sendable {
     /// Repetitions of an open incident's problem are limited to ``tenantByteBudget`` per tenant,
     /// and later calls return the rest, because a tenant can easily produce a failure every second.
     package mutating func takeChanges() -> [Change] {
-        var used: [String: Int] = [:]
+        var share = RoundShare(limit: Self.tenantByteBudget)
         for id in exchange(&deferredChanges, with: []) where changed[id] == nil {
             guard let incident = incidents[id] else { continue }
             let tenant = incident.topic.tenant
-            if used[tenant, default: 0] < Self.tenantByteBudget {
-                used[tenant, default: 0] += incident.size
+            if share.hasRoom(for: tenant) {
+                share.add(incident.size, for: tenant)
                 changed[id] = tenant
             } else {
                 deferredChanges.append(id)

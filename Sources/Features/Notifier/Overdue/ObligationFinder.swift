@@ -148,10 +148,9 @@ struct ObligationFinder {
         of items: [Item],
         by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)
     ) -> [Item] {
-        Dictionary(grouping: items) { identity($0).job.tenant }.values.flatMap { own in
-            var own = own.shuffled()
-            _ = own.partition { !former.contains(identity($0).work) }
-            return own.prefix(Self.tenantShare)
-        }
+        var candidates = items.shuffled()
+        _ = candidates.partition { !former.contains(identity($0).work) }
+        var share = RoundShare(limit: Self.tenantShare)
+        return candidates.filter { share.take(for: identity($0).job.tenant) }
     }
 }

@@ -59,6 +59,27 @@ package struct FairShare: Equatable, Sendable {
         places <= 1 ? places : places - max(leavesOne ? 1 : 0, places / divisor)
     }
 
+    /// How many of a node's slots, or of a tenant's `running` quota, timer runs may use.
+    ///
+    /// It is about three quarters, and at least one. Timers can wait, whereas a scheduled start
+    /// that finds no free slot is eventually skipped.
+    package static func forTimers(of places: Int) -> Int { max(1, places - (places - 1) / 4 - 1) }
+
+    /// How many more slots the claims in a tenant's lane may reserve: about half of the idle ones.
+    ///
+    /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
+    package static func forLane(holding reserved: Int, free: Int) -> Int {
+        (free - reserved + 1) / 2
+    }
+
+    /// Whether a tenant may hold `bytes` of a store's space: no more than is `free` for the others.
+    package static func allowsSpace(holding bytes: Int, free: Int) -> Bool { bytes <= free }
+
+    /// The part of a buffer that each of its `users` may fill, but no less than `minimum`.
+    package static func ofBuffer(_ capacity: Int, among users: Int, minimum: Int) -> Int {
+        max(minimum, capacity / max(1, users))
+    }
+
     /// The most that each holder may keep of a resource that can be taken back, such as disk space.
     ///
     /// Those who use less keep all of it, and the others get equal parts of the rest.

@@ -64,10 +64,9 @@ struct LargeTimerSpace {
     }
 
     /// Reserves space for a timer of `bytes`, and returns whether there was enough.
-    ///
-    /// A tenant must leave as much free as it already uses, so that it cannot shut out the others.
     mutating func reserve(_ bytes: Int, for tenant: String?) -> Bool {
-        guard Self.copies * (large[tenant, default: 0] + bytes) <= free else { return false }
+        let held = Self.copies * (large[tenant, default: 0] + bytes)
+        guard FairShare.allowsSpace(holding: held, free: free) else { return false }
         free -= Self.copies * bytes
         large[tenant, default: 0] += bytes
         return true
