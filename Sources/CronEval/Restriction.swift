@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Filters fire times by calendar days and blackout periods, then delays them by the jitter.
 struct Restriction: Sendable {
-    /// Unix seconds from a day before 1970 to well after the last fire, in any time zone.
+    /// Unix seconds that hold all fires in any zone: a day before 1970 to twice the last fire time.
     private static let allSeconds: Range<Int64> = -100_000..<(Grid.last / 500)
 
     var calendar: CalendarRule?

@@ -16,7 +16,7 @@ extension Schedule {
     /// The index of the first schedule in the list that fires at `instant`.
     package func alternative(naming instant: Instant) -> Int? {
         guard !alternatives.isEmpty else { return fires(at: instant) ? 0 : nil }
-        let time = instant - delay(at: instant)
+        let time = instant - delay(at: instant)  // The time without its jitter.
         return alternatives.firstIndex { $0.fires(at: time) }
     }
 

@@ -24,7 +24,7 @@ struct DelayPeriod: Equatable, Sendable {
 
     fileprivate func contains(_ time: Instant) -> Bool { after < time && time <= through }
 
-    /// The period's first scheduled time after `start`; `times` is the schedule without jitter.
+    /// The period's first time after `start` that `times` (without jitter) and any `filter` share.
     fileprivate func first(after start: Instant, of times: Schedule) -> Instant? {
         var start = max(start, after)
         while start < through, let time = times.next(after: start), time <= through {
@@ -34,7 +34,7 @@ struct DelayPeriod: Equatable, Sendable {
         return nil
     }
 
-    /// The period's last scheduled time at or before `end`.
+    /// The period's last time at or before `end` that `times` and any `filter` share.
     fileprivate func last(through end: Instant, of times: Schedule) -> Instant? {
         var end = min(end, through)
         while end > after, let time = times.previous(before: end + .milliseconds(1)),
@@ -70,7 +70,7 @@ extension Schedule {
             // shorter one.
             let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
             let collisionsEnd = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
-            let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
+            let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997  // 1 to 997 ms
             let whileColliding = (min(collisionsEnd, end), delay + .milliseconds(extra))
             for (end, delay) in [whileColliding, (end, delay)] where end > start {
                 periods.append(
@@ -122,6 +122,7 @@ extension Schedule {
     /// The delay between `fire` and its scheduled time.
     package func delay(at fire: Instant) -> Duration {
         let possible = periods.filter { $0.contains($0.time(of: fire)) }
+        // If periods overlap, a later one applies only if the schedule has the time that it gives.
         let matching = possible.dropFirst().first { withoutJitter.fires(at: $0.time(of: fire)) }
         return (matching ?? possible.first)?.delay ?? delay
     }

@@ -44,6 +44,7 @@ extension Schedule {
         calendar: CalendarRule? = nil,
         jitter: Duration? = nil
     ) throws(ScheduleError) {
+        // The `else` branch is the general case; the code after it is the fast path.
         guard calendar == nil, jitter == nil || jitter == .zero,
             let rules = zones.rules(named: zone), let plain = PlainReader.read(text)
         else {
@@ -234,8 +235,7 @@ extension Schedule {
 }
 
 extension ZoneCatalog {
-    /// Looks up a zone or throws; `range` locates `name` in the schedule's text, if it came from
-    /// there.
+    /// Looks up a zone or throws; `range` locates `name` in the schedule's text, if it is there.
     fileprivate func required(
         _ name: String,
         at range: Range<Int>?

@@ -94,6 +94,7 @@ extension ByteReader {
         switch code {
         case 1: return .same
         case 2: return .otherPosition(try position())
+        // Each bucket takes 24 bytes: its row count and its checksum.
         case 3: return .checksums(try data("sums", upTo: WireLimit.buckets * 24))
         case 4:
             let position = try position()

@@ -19,7 +19,7 @@ struct BroadcastQueue: Equatable, Sendable {
     private var queues: [ArraySlice<Broadcast>] = []
     private var serials: [NodeName: UInt64] = [:]
     private var lastSerial: UInt64 = 0
-    private var entries = 0
+    private var entries = 0  // The length of all queues, including superseded updates.
 
     var isEmpty: Bool { serials.isEmpty }
     var count: Int { serials.count }
@@ -45,8 +45,7 @@ struct BroadcastQueue: Equatable, Sendable {
         entries = 0
     }
 
-    /// Returns the frames that fit `capacity`, least sent first, and drops those sent `limit`
-    /// times.
+    /// Returns the frames that fit `capacity`, least sent first; drops those sent `limit` times.
     ///
     /// `frame` builds a member's update, or returns `nil` if it is obsolete. An update larger than
     /// `maxFrameSize` is dropped, and reaches the others through roster comparison.

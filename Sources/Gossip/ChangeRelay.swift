@@ -207,7 +207,7 @@ struct ChangeRelay: Equatable, Sendable {
         for item in outgoing {
             if item.size > left {
                 packets.append([])
-                left = tuning.packetLimit - 1
+                left = tuning.packetLimit - 1  // A packet begins with a version byte.
             }
             packets[packets.count - 1].append(item.frame)
             left -= item.size

@@ -36,7 +36,7 @@ package struct Statement: Equatable, Sendable {
     }
 }
 
-/// One part of a datagram.
+/// One part of a datagram; an unlabelled number pairs a request with its response.
 package enum Frame: Equatable, Sendable {
     /// Asks `target` for an ``ack(_:from:)``; `nil` asks whichever peer is at the address.
     case ping(UInt64, target: NodeName?, from: Sender)
@@ -77,7 +77,7 @@ extension Frame {
 
 /// One peer's view of the cluster's membership.
 package struct RosterSnapshot: Equatable, Sendable {
-    package static let limit = 20_000
+    package static let limit = 20_000  // The most members in a roster.
 
     package var sender: Sender
     package var statements: [Statement]

@@ -188,6 +188,7 @@ extension GossipMachine {
             }
     }
 
+    /// Whether `source` has a later revision than this replica; an unknown peer is assumed to.
     private func isAhead(_ source: PeerAddress) -> Bool {
         roster.member(at: source).map { $0.position.revision > changes.applied.revision } ?? true
     }
@@ -223,6 +224,7 @@ extension GossipMachine {
         case .idle:
             changes.repair = .waiting(until: until, prefer: address)
         case .waiting(let planned, _):
+            // A planned fetch is only brought forward, and never redirected to the avoided peer.
             guard until < planned, address != changes.avoidedPeer else { return }
             changes.repair = .waiting(until: until, prefer: address)
         case .requesting, .fetching, .installing, .applying: break

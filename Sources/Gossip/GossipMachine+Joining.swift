@@ -227,7 +227,7 @@ extension GossipMachine {
         me.version.state = .left
         // Clear the other timers, since one left overdue would wake the machine constantly.
         deadlines.joins = []
-        deadlines.pushPull = now + tuning.leaveTimeout * 2
+        deadlines.pushPull = now + tuning.leaveTimeout * 2  // `nil` would make `isRunning` false.
         deadlines.redial = nil
         deadlines.reap = nil
         prober.due = nil

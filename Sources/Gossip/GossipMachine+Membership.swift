@@ -73,7 +73,7 @@ extension GossipMachine {
         let record = roster[sender.name]
         let advertised = record?.member.address ?? address
         recordHead(sender.position, at: advertised, now, isAnnouncement: isAnnouncement)
-        // If we do not consider the sender present, compare rosters regardless of its digest.
+        // Rosters are exchanged regardless of digests if the sender is new, failed or restarted.
         if let record, record.member.state != .failed,
             record.member.bootEpoch >= sender.bootEpoch
         {
@@ -124,8 +124,7 @@ extension GossipMachine {
     /// Refutes statements that this peer is gone, or that predate its restart.
     ///
     /// A live process with the same name elsewhere is not refuted, but reported to operators. The
-    /// later boot epoch, or else the process that a member saw first, keeps the name until it is
-    /// gone.
+    /// later boot epoch, or else the process a member saw first, keeps the name until it is gone.
     private mutating func refute(_ claimed: Member, at now: MonotonicInstant) -> Statement? {
         let isElsewhere = claimed.address != me.address
         if claimed.bootEpoch > me.bootEpoch {
@@ -200,7 +199,7 @@ extension GossipMachine {
     }
 
     mutating func gossipIfDue(at now: MonotonicInstant) {
-        guard !broadcasts.isEmpty else { return }
+        guard !broadcasts.isEmpty else { return }  // `send` below adds them to its empty packets.
         if let due = deadlines.gossip, due > now { return }
         deadlines.gossip = now + tuning.gossipInterval
         guard roster.presentCount > 0 else { return broadcasts.removeAll() }

@@ -38,7 +38,7 @@ extension GossipMachine {
     /// A batch too large for a packet ends the response, and must be fetched over a stream.
     package func responsePackets(of batches: [ChangeBatch]) -> [[Frame]] {
         let end = Frame.endOfBatches(sender)
-        let capacity = tuning.packetLimit - 1
+        let capacity = tuning.packetLimit - 1  // A packet begins with a version byte.
         var packets: [[Frame]] = []
         var left = 0
         for batch in batches {
@@ -84,7 +84,7 @@ extension GossipMachine {
         changes.hold(batch, size: size)
         changes.source = address
         guard case .requesting(address, let before, _) = changes.repair else {
-            changes.hasNewBatches = true
+            changes.hasNewBatches = true  // It is not part of an awaited response; apply it now.
             return
         }
         // Wait for the rest of the response, so that all of it is applied together.

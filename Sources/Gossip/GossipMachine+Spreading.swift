@@ -82,7 +82,7 @@ extension GossipMachine {
         let hasAdvanced = changes.applied.revision > changes.announcedThrough
         if needsAnnouncement, hasAdvanced { announce(at: now) }
         changes.lastSentAt = now
-        // A batch dropped from the pushes but not yet applied is announced once it is applied.
+        // While batches are being applied, keep announcing, since one may not have been pushed.
         changes.mustAnnounce = changes.mustAnnounce && changes.isApplying
         changes.announceDue = changes.mustAnnounce ? now + changes.window : nil
     }

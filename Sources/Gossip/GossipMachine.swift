@@ -210,7 +210,7 @@ package struct GossipMachine: Sendable {
         generator = SeededGenerator(seed: seed)
         roster = Roster(tuning: tuning)
         changes = ChangeRelay(applied: position)
-        lastNumber = generator.next() >> 16
+        lastNumber = generator.next() >> 16  // The shift leaves room to count without overflow.
     }
 
     /// All known members, including this peer, sorted by name.
@@ -299,8 +299,7 @@ package struct GossipMachine: Sendable {
         return Swift.exchange(&outbox, with: [])
     }
 
-    /// Rearms the timer if it fired slightly early from rounding, since no other wake-up would
-    /// come.
+    /// Rearms the timer if rounding made it fire slightly early, since no other wake-up would come.
     private mutating func handleEarlyWake(at now: MonotonicInstant) {
         guard let due = wakeDue, due > now, now.duration(to: due) < .milliseconds(1) else { return }
         wakeDue = nil
@@ -384,7 +383,7 @@ package struct GossipMachine: Sendable {
     ///
     /// If nothing is piggybacked, all share one array, which is encoded and encrypted only once.
     mutating func send(_ frames: [Frame], to addresses: [PeerAddress]) {
-        var used = 1
+        var used = 1  // The version byte. A lone frame with nothing to piggyback is not measured.
         if frames.count > 1 || !broadcasts.isEmpty {
             used = frames.reduce(1) { $0 + PacketCodec.size(of: $1) }
         }
@@ -447,7 +446,6 @@ package struct GossipMachine: Sendable {
         return sample(count, of: wanted).map { roster.records[$0].member.address }
     }
 
-    /// Returns up to `count` of `items`, chosen at random.
     mutating func sample<Item>(_ count: Int, of items: [Item]) -> [Item] {
         var rest = items
         let wanted = min(count, rest.count)
@@ -457,12 +455,11 @@ package struct GossipMachine: Sendable {
         return Array(rest.prefix(wanted))
     }
 
-    /// Returns a random duration below `limit`.
     mutating func jitter(below limit: Duration) -> Duration {
         .microseconds(Int64.random(in: 0..<max(1, limit.milliseconds * 1_000), using: &generator))
     }
 
-    /// The number of times each membership update is transmitted.
+    /// How often each membership update is transmitted; it grows with the log of the cluster size.
     private var transmitLimit: Int {
         RoughLogarithm.naturalCeiling(roster.presentCount + 2) + 4
     }

@@ -14,7 +14,7 @@ package struct JobRequirements: Hashable, Sendable {
         features = ClusterFeature.allCases.filter { $0.isNeeded(by: spec) }
     }
 
-    /// The `members` whose release is too old for the job, each with an explanation.
+    /// The `members` whose release is too old for the job, each with the release that it needs.
     package func outdated(among members: [Member]) -> [NodeName: Reason] {
         var reasons: [NodeName: Reason] = [:]
         for feature in features.sorted(by: { $0.since < $1.since }) {

@@ -63,7 +63,6 @@ package struct MemberVersion: Hashable, Comparable, Sendable, CustomStringConver
 
 /// A member's self-reported load.
 package struct MemberLoad: Hashable, Sendable {
-    /// The number of runs in progress on the member.
     package var running: UInt32
     /// The number of slots for concurrent runs, or 0 if not reported.
     package var slots: UInt32

@@ -35,7 +35,7 @@ package struct MemberFlags: OptionSet, Sendable {
 extension Member {
     /// Whether the member may still be running tasks while cut off from the cluster or the store.
     package var mayBeCutOff: Bool {
-        if hasVanished { return true }
+        if hasVanished { return true }  // Its state is `left`, but it only stopped responding.
         return state == .alive ? flags[.sessionLost] : state != .left
     }
 }

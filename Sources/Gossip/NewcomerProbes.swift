@@ -111,6 +111,7 @@ extension GossipMachine {
         _ responder: Sender,
         at now: MonotonicInstant
     ) {
+        // With this member as its author, the statement no longer counts as unverified.
         _ = merge(modified(newcomer.statement) { $0.accuser = me.name }, at: now)
         roster.recordStatus(responder)
     }

@@ -152,7 +152,7 @@ extension ByteWriter {
     /// Writes a frame's type, length and body; a short body does not have to be moved afterwards.
     fileprivate mutating func frame(_ type: PacketCodec.FrameType, body: (inout Self) -> Void) {
         put(byte: type.rawValue)
-        put(byte: 0)
+        put(byte: 0)  // Reserve one byte for the length, which is enough below 0x80.
         let start = bytes.count
         body(&self)
         let length = bytes.count - start

@@ -95,8 +95,7 @@ struct Prober: Sendable {
         scoreChangedAt = now
     }
 
-    /// Decays `healthScore` over time even without responses, so that a sole survivor can still
-    /// declare the others failed.
+    /// Decays `healthScore` without responses, so that a sole survivor can declare others failed.
     mutating func recover(at now: MonotonicInstant) {
         guard healthScore > 0, scoreChangedAt.duration(to: now) >= Self.scoreDecayInterval else {
             return
@@ -183,6 +182,7 @@ extension GossipMachine {
         guard prober.healthScore < Prober.unhealthyScore else { return }
         let grace = tuning.suspendedGrace
         if silent.isConnected, !prober.maySuspect(silent, at: now, after: grace) { return }
+        // A new suspicion needs room in the budget; confirming an existing one does not.
         if roster[silent.target]?.member.state == .alive,
             !budget.spend(at: now, members: roster.presentCount)
         {
@@ -205,6 +205,7 @@ extension GossipMachine {
         exchange(.ping(target: target), with: probe.address, for: .probe(probe.number))
     }
 
+    /// Notes that the stream exchange `number` has connected, if it serves the probe in flight.
     mutating func recordConnection(_ number: UInt64) {
         guard case .probe(let probe)? = purposes[number], prober.probe?.number == probe else {
             return

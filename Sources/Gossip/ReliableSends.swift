@@ -28,7 +28,7 @@ struct ReliableSends: Equatable, Sendable {
 
     func hasAckedLeave(_ address: PeerAddress) -> Bool { leaveAcks.contains(address) }
 
-    /// When to resend `order`, or to give up after the last resend.
+    /// When to resend `order`; after the last resend, when to give up (at twice its delay).
     func due(_ order: Order, _ tuning: GossipTuning) -> MonotonicInstant {
         let delays = tuning.killResends
         guard order.resends >= delays.count else { return order.sent + delays[order.resends] }

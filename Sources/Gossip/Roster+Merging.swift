@@ -108,7 +108,7 @@ extension Roster {
             && age >= (member.isEphemeral ? tuning.ephemeralRetention : retention)
     }
 
-    /// Counts `accuser` as confirming an existing suspicion, which shortens the time to refute it.
+    /// Counts each `accuser` after the first as a confirmation, which shortens the time to refute.
     private mutating func confirm(_ slot: Int, by accuser: NodeName) -> MergeResult {
         guard var suspicion = records[slot].suspicion,
             suspicion.accusers.count <= Self.maxConfirmations,
@@ -155,7 +155,7 @@ extension Roster {
     ) {
         update(slot) { record in
             let held = record.member
-            record.member = statement.member
+            record.member = statement.member  // What we observed directly is restored below.
             if held.bootEpoch == statement.member.bootEpoch {
                 record.member.position = held.position
                 record.member.isKnownIndirectly = held.isKnownIndirectly
@@ -183,7 +183,7 @@ extension Roster {
     /// - SeeAlso: Dadgar, Phillips and Currey, "Lifeguard", 2017, section IV-B; their formula for
     ///   two expected confirmations gives the three factors.
     private func suspicionTimeout(confirmations: Int) -> Duration {
-        let count = presentCount + 1
+        let count = presentCount + 1  // The roster does not include this member.
         let shortest =
             tuning.probeInterval * Double(tuning.suspicionFactor)
             * max(1, RoughLogarithm.decimal(count))

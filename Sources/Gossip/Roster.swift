@@ -226,6 +226,7 @@ struct Roster: Equatable, Sendable {
         self[keyPath: list].append(slot)
     }
 
+    /// Removes the record's entry, and moves the list's last entry into its place.
     private mutating func removeFromList(of record: Record) {
         let list = record.list
         guard let last = self[keyPath: list].popLast(), record.listIndex < self[keyPath: list].count
@@ -241,6 +242,7 @@ extension Member {
     /// Suspicion is excluded, because it is temporary and local to a peer and needs no reconciling.
     var rosterHash: UInt64 {
         guard isPresent else { return 0 }
+        // This is the 64-bit FNV-1a hash of the name.
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
         for byte in name.text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
         let mixed = SeededGenerator.mixed(hash ^ bootEpoch)

@@ -21,7 +21,7 @@ enum WireLimit {
     static let records = 1 << 20
     static let batches = 10_000
     static let buckets = 4_096
-    static let settled = VirtualShard.count
+    static let settled = VirtualShard.count  // The entries in a list of settled shards.
     static let lastNodes = 100
     /// 100,000 years around 1970, so that sums of two cannot overflow.
     static let milliseconds: Int64 = 3_155_760_000_000_000
@@ -186,7 +186,7 @@ extension ByteReader {
     /// Peeks at the revision of the next batch without consuming it.
     func batchRevision() throws(UnreadableValue) -> Revision {
         var reader = self
-        _ = try reader.position()
+        _ = try reader.position()  // Skips the batch's `previous` position.
         return try reader.revision()
     }
 

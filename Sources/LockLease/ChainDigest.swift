@@ -39,7 +39,6 @@ package enum ChainDigest {
         Hashing.digest(body)
     }
 
-    /// The expected record digest for a body given as an array slice.
     package static func digest(ofBody body: ArraySlice<UInt8>) -> Digest {
         Hashing.digest(body)
     }

@@ -235,8 +235,7 @@ package protocol LeaseStore: Sendable {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict]
-    /// The first pending starts of every job that may be claimed now, and when the next one comes
-    /// due.
+    /// Each job's first pending starts that may be claimed now, and when the next one comes due.
     func startOutlook(perJob limit: Int) async throws(StoreError) -> PendingStartOutlook
     /// Returns all unclaimed starts of `job`, due or not, oldest scheduled time first.
     func pendingStarts(of job: UID) async throws(StoreError) -> [PendingStart]
@@ -326,8 +325,7 @@ package protocol LeaseStore: Sendable {
     ) async throws(StoreError) -> [SkipRange]
     /// The position after the newest event, from which ``events(after:limit:)`` can continue.
     func eventHead() async throws(StoreError) -> EventPosition
-    /// Returns the run and skip events after `position`, each once and in commit order, for at most
-    /// `limit` commits.
+    /// The run and skip events of up to `limit` commits after `position`, each once and in order.
     ///
     /// Events are written in the transaction that causes them. A run is claimed once and ends once,
     /// in this order; only a lost run can end again, when its node's report replaces the loss.

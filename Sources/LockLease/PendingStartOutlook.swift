@@ -26,6 +26,9 @@ package struct PendingStartOutlook: Equatable, Sendable {
 
 extension PendingStartOutlook {
     /// ``StoreModel/dueStarts(perJob:at:)`` as a query of the SQL stores; the arguments are SQL.
+    ///
+    /// `place` is a start's position in its `StartQueue`, and `room` is how many more runs its job
+    /// may open (`NULL` for any number). The cause `part` is a shard.
     package static func dueQuery(_ columns: String, now: String, limit: String) -> String {
         """
         SELECT \(columns) FROM (
@@ -83,7 +86,6 @@ private struct StartQueue: Hashable {
     }
 }
 
-/// Orders pending starts by when they are due, and then by id.
 func isOlder(_ one: PendingStart, _ other: PendingStart) -> Bool {
     (one.notBefore, one.id) < (other.notBefore, other.id)
 }

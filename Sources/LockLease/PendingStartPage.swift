@@ -48,7 +48,7 @@ extension LeaseStore {
         var found: [PendingStart] = []
         for chunk in jobs.slices(ofAtMost: 500) {
             let page = try await pendingStarts(.repetitions(of: Array(chunk)), limit: .max)
-            if page.isCut {
+            if page.isCut {  // The fallback reads all starts of each job, not only repetitions.
                 for job in chunk { found += try await pendingStarts(of: job) }
             } else {
                 found += page.pendingStarts

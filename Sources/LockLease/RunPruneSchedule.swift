@@ -29,8 +29,7 @@ package struct RunPruneSchedule {
         return lastPassAt ?? now - Self.initialLookback
     }
 
-    /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in
-    /// batches.
+    /// Advances ``last`` past `slice`; returns batches of its jobs and `active` ones, each once.
     package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? nil : slice.last
         return Set(active).union(slice).sorted().slices(ofAtMost: Self.batchSize)

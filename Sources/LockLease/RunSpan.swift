@@ -32,12 +32,12 @@ package struct RunSpan: Equatable, Sendable {
 }
 
 extension TraceContext {
-    /// Creates the context of the span of `run` in `trace`.
+    /// Creates the context of the span of `run` in `trace`; a span id must not be 0.
     package init(of run: RunID, in trace: Digest) {
         self.init(trace: trace, span: max(1, Hashing.digest(Array(run.text.utf8)).high))
     }
 
-    /// Derives a run's trace and span ids.
+    /// Derives a run's trace and span ids; a chain shares the trace of its `first` job.
     ///
     /// The hashed string must not change, because past runs are looked up in collectors by these
     /// ids.

@@ -37,8 +37,7 @@ package enum StoreError: Error, Equatable, Sendable {
 }
 
 extension StoreError {
-    /// This error for a partly applied call, whose outcome is unknown even if the rest definitely
-    /// failed.
+    /// This error for a partly applied call, whose outcome is unknown even if the rest failed.
     package var partlyApplied: Self {
         switch self {
         case .unavailable(let why), .refused(let why), .full(let why), .tooLarge(let why):

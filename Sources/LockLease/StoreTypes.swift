@@ -84,7 +84,6 @@ package struct SessionView: Equatable, Sendable {
     }
 }
 
-/// The response to a session renewal.
 package struct Renewal: Equatable, Sendable {
     package let beat: Beat
     package let head: Position
@@ -259,8 +258,7 @@ package struct PlannedRun: Equatable, Sendable {
 package enum ClaimOutcome: Equatable, Sendable {
     /// The cursor moved; these runs are the claimant's. Empty if all were skipped or queued.
     case won([Grant])
-    /// Another claimant moved the cursor or took the pending start, or there is no room for the run
-    /// yet.
+    /// Another claimant moved the cursor or took the pending start, or the run has no room yet.
     case taken(cursor: Instant)
     /// The claimant's copy of the job or of one of its calendars is out of date.
     ///

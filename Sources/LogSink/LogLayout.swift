@@ -194,6 +194,6 @@ package struct LogLayout: Equatable, Sendable {
                 fullChunks.remove(at: position)
             }
         }
-        if tailChunks.isEmpty { open = nil }
+        if tailChunks.isEmpty { open = nil }  // The open chunk was dropped too.
     }
 }

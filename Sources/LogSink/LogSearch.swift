@@ -21,13 +21,12 @@ package struct LogNeedle: Equatable, Sendable {
         self.bytes = caseMode == .anyCase ? bytes.map(Self.lower) : bytes
         self.caseMode = caseMode
         if caseMode == .anyCase, let first = self.bytes.first, (0x61...0x7A).contains(first) {
-            firstBytes = [first, first - 0x20]
+            firstBytes = [first, first - 0x20]  // The lowercase letter and its uppercase form.
         } else {
             firstBytes = []
         }
     }
 
-    /// Whether `text` contains the search string.
     package func isIn(_ text: [UInt8]) -> Bool {
         guard let first = bytes.first else { return true }
         var position = 0

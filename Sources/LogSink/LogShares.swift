@@ -65,6 +65,7 @@ struct LogShares {
     /// Returns which to remove of `logs`, the oldest ``logsPerJob`` of each of ``nextJobs``.
     mutating func choose(among logs: [Log]) -> [Log] {
         let askedJobs = nextJobs
+        // With equal ranks of 0, each job's logs are ordered by age alone.
         let beyondJobShares = Self.ranked(logs.map { ($0, 0) }, by: \.job) { job in
             jobs[job].map { ($0.use.bytes, $0.share) }
         }

@@ -19,7 +19,6 @@ package enum LogStoreURL: Equatable, Sendable {
         .sqlite(path: localPath(in: dataFolder))
     }
 
-    /// Returns the path of the default log store.
     package static func localPath(in dataFolder: String) -> String { "\(dataFolder)/logs.db" }
 
     /// Parses `text`.

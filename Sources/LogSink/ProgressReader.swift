@@ -64,7 +64,7 @@ package enum ProgressLine: Equatable, Sendable {
         guard whole <= 1 else { return nil }
         if whole == 1 { return parts[1].allSatisfy { $0 == UInt8(ascii: "0") } ? 100 : nil }
         // Uses the digits, because 0.29 * 100 is not 29 in floating point.
-        let decimals = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]
+        let decimals = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]  // Pads `.4` to `.40`.
         return decimals[0] * 10 + decimals[1]
     }
 }

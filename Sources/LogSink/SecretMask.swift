@@ -39,17 +39,15 @@ package struct SecretMask: Sendable {
 
     /// The trie of all secrets; index 0 is the root, and as a child or sibling it means none.
     private var nodes = [Node()]
-    /// A bitmap of the byte pairs with which a secret begins.
+    /// One bit for each of the 65,536 byte pairs, set if a secret begins with that pair.
     private var beginnings: [UInt64] = []
 
-    /// Masks nothing.
     package static let none = SecretMask([])
 
     /// Creates a mask for `secrets`.
     ///
-    /// Each line of a secret is masked separately, and a line longer than ``maxLength`` is split
-    /// into pieces. Lines shorter than ``minLength`` are ignored, since they would mask much of a
-    /// log.
+    /// Each line of a secret is masked separately, in pieces if it is longer than ``maxLength``.
+    /// Lines shorter than ``minLength`` are ignored, since they would mask much of a log.
     package init(_ secrets: [[UInt8]]) {
         let lines = secrets.flatMap { $0.split { $0 == LogLine.newline || $0 == 0x0D } }
         let distinct = Set(lines.filter { $0.count >= Self.minLength }.flatMap(Self.pieces))
@@ -209,6 +207,7 @@ package struct SecretFilter: Sendable {
             found = min(last.lowerBound, found.lowerBound)..<found.upperBound
             matches.removeLast()
         }
+        // A match that overlaps the `***` already emitted only extends what that covers.
         if found.lowerBound < covered {
             covered = found.upperBound
         } else {

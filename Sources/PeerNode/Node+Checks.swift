@@ -17,8 +17,7 @@ extension NodeContext {
         MemberDoctor(settings.member, services, client: client)
     }
 
-    /// The line for `systemctl status`; it returns only if the node's and gossip's loops both
-    /// respond.
+    /// The line for `systemctl status`; it returns only if the node's and gossip's loops respond.
     func statusLine() async -> String {
         let status = await dispatcher.status
         let failing = await checks().filter { !$0.isPassing }.map(\.name)
@@ -118,6 +117,7 @@ extension NodeContext {
             return [.warn(.replica, error.problem.reason, fix: "rota doctor --local")]
         }
         let (host, keyFile) = (settings.host, settings.member.keyFile)
+        // The closure says whether the user named `$0` can read the key.
         return rule.gaps(among: active, on: host, taskUser: host.taskUser ?? HostUser.own.name) {
             guard let user = ifSuccessful({ [name = $0] in try HostUser.named(name) }) else {
                 return $0 == HostUser.own.name

@@ -48,8 +48,7 @@ extension NodeContext {
         }
     }
 
-    /// Gossips this node's load and health flags, and accepts or turns away workers' polls
-    /// accordingly.
+    /// Gossips this node's load and health flags, and admits or refuses workers accordingly.
     func publishStatus() async {
         let status = await dispatcher.status
         let conditions = health.conditions
@@ -184,8 +183,7 @@ extension NodeContext {
         log.info("tzdata.renewed", ["from": former, "to": release])
     }
 
-    /// Publishes which of the jobs' time zones this host lacks, and loads them once they are
-    /// installed.
+    /// Publishes the jobs' time zones that this host lacks, and loads them once they are installed.
     private func publishMissingZones(_ watch: inout MissingZoneWatch) async {
         var missing = zones.missing
         if !missing.isEmpty, watch.isCheckDue(at: SystemClock.monotonic),

@@ -42,7 +42,7 @@ extension NodeContext {
         await dispatcher.handle(.held(true))
     }
 
-    /// Returns at the next change that may be a hold's, or after three seconds.
+    /// Returns at the next change of a keyring, the kind that stores a hold, or after 3 s.
     private func waitForKeyringChange(after revision: Revision) async throws {
         let cursor = feed.cursor(since: revision, filter: FeedFilter(kinds: [.keyring]))
         try await withTaskCancellationHandler {

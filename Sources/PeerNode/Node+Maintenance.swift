@@ -14,8 +14,7 @@ extension NodeContext {
     private static let windowManagers = 3
     private static let logClosingInterval = Duration.seconds(600)
 
-    /// Requests the runs that were skipped by maintenance windows that have ended and are set to
-    /// catch up.
+    /// Requests the runs skipped by maintenance windows that have ended and are set to catch up.
     ///
     /// Nodes do this so that it works without a master.
     func catchUpWindows() async {
@@ -49,6 +48,7 @@ extension NodeContext {
             }
             let write = profile.write(for: session)
             if write != written {
+                // The default payload form must be recorded before the first profile is written.
                 if written == nil { try await operations.payloadForms.recordDefault() }
                 // If the write fails, what the store has is unknown.
                 written = nil
@@ -119,8 +119,7 @@ extension NodeContext {
         }
     }
 
-    /// Removes old history from the store, sparing the run events that the notifier has not read
-    /// yet.
+    /// Removes old history from the store, except run events that the notifier has not read yet.
     private func pruneRecords(in store: any LeaseStore) async throws(StoreError) {
         var retention = StoreRetention()
         do throws(StoreError) {
@@ -129,7 +128,7 @@ extension NodeContext {
             retention = try await store.retention(sparing: read, at: SystemClock.wall)
         } catch {
             log.warning("events.not-pruned", ["error": "\(error)"])
-            retention.events = retention.skips
+            retention.events = retention.skips  // Any may be unread, so keep them for 30 days.
         }
         let rows = try await store.prune(retention)
         if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
@@ -151,8 +150,7 @@ extension NodeContext {
 }
 
 extension JobSpec {
-    /// How long timers in `state` are kept; expired ones are kept indefinitely (`nil`) while the
-    /// job accepts timers.
+    /// How long timers in `state` are kept; `nil` (forever) if expired and the job accepts timers.
     func retention(ofTimersIn state: TimerState) -> Duration? {
         state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }

@@ -89,7 +89,7 @@ final class PendingSends: Sendable {
     /// Returns whether the runner may now forget the run.
     func endMail(of run: RunID) -> Bool { mails.withLock { $0.removeValue(forKey: run) == true } }
 
-    /// Returns those of the recorded `runs` that the runner may forget.
+    /// Notes that the store has recorded `runs`, and returns those that the runner may forget.
     ///
     /// It keeps a run until its mail is stored, so that a node that dies first mails it on restart.
     func forgettable(_ runs: [RunID]) -> [RunID] {
@@ -99,8 +99,7 @@ final class PendingSends: Sendable {
         }
     }
 
-    /// Cancels the unsent messages of a run that has ended, as by a kill; a lost run's are still
-    /// sent.
+    /// Cancels the unsent messages of a run that has ended, as by a kill, unless the run was lost.
     func recordEnd(_ report: RunReport) {
         let sending = byRun.withLock { $0.removeValue(forKey: report.run) }
         if report.state != .lost { sending?.cancel() }

@@ -20,8 +20,7 @@ extension NodeContext {
         }
     }
 
-    /// The component that closes runs which the store lists as open on this node, but which are not
-    /// running here.
+    /// Closes the runs that the store lists as open on this node, but that are not running here.
     private var forgottenRuns: ForgottenRuns {
         ForgottenRuns(
             store: store,
@@ -34,8 +33,7 @@ extension NodeContext {
         )
     }
 
-    /// Returns the runs in `open` that are neither running here nor being reported; `nil` if not
-    /// yet known.
+    /// The runs in `open` that are neither running here nor being reported; `nil` if not yet known.
     private func unknownRuns(among open: [RunRecord]) async -> [RunRecord]? {
         guard let idle = await dispatcher.unknownRuns(among: open, within: .seconds(30)) else {
             return nil
@@ -45,8 +43,7 @@ extension NodeContext {
         return unknown
     }
 
-    /// Returns the session of this node's previous process, waiting until the store's identity is
-    /// known.
+    /// Returns the previous process's session, waiting until the store's identity is known.
     private func formerSession() async -> FormerSessions? {
         let file = SessionFile(dataFolder: settings.member.dataFolder)
         guard file.exists else { return nil }

@@ -29,7 +29,7 @@ extension NodeContext {
         async let copying: Void = handOverLogs()
         await wait(atMost: rest) { await !dispatcher.hasUnconfirmedClaims }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
-        // The rest of the grace is worth using only while the session is still trusted.
+        // Use the rest of the grace only while there is work and the session is still trusted.
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
         let unmailed = mailings.mailCount
         if unmailed > 0 {

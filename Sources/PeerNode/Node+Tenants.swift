@@ -21,8 +21,7 @@ struct HostCapabilities: Equatable, Sendable {
     }
 }
 
-/// Reads the host rule, and caches which tenants, containers and Kubernetes clusters it lets this
-/// node serve.
+/// Reads the host rule, and caches the tenants, containers and Kubernetes clusters that it allows.
 final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = HostRuleCache()
@@ -70,8 +69,7 @@ final class TenantWatch: Sendable {
 }
 
 extension NodeContext {
-    /// Rereads the host rule and, if the capabilities differ from `published`, updates that value
-    /// and advertises them.
+    /// Rereads the host rule, and updates and advertises `published` if the capabilities changed.
     func checkTenants(_ published: inout HostCapabilities) async {
         tenants.refresh()
         guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else {
@@ -80,6 +78,7 @@ extension NodeContext {
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
         var wanted = settings.ownTags(offering: published)
         published.writeTags(&wanted)
+        // The two differ only if `ownTags` has dropped the capabilities for lack of room.
         if wanted != settings.ownTags(offering: published) {
             let fields: KeyValuePairs = [
                 "effect": """
@@ -108,8 +107,7 @@ extension NodeSettings {
         let plain = tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
         var all = plain
         capabilities.writeTags(&all)
-        // Drop tags that do not fit, or a rule accepted at run time would keep the node from
-        // restarting.
+        // Drop tags that do not fit, or a rule accepted at run time would prevent a restart.
         let choices = [all.merging(member.pingTags) { $1 }, all]
         return choices.first { GossipSettings.canCarry($0) } ?? plain
     }

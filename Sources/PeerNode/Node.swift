@@ -1,5 +1,4 @@
-// A running node, which starts its components, routes events between them, and stops them
-// gracefully.
+// A running node, which starts its components, routes their events, and stops them gracefully.
 
 internal import Compat
 internal import Notifier
@@ -55,6 +54,7 @@ package struct Node: Sendable {
     /// The steps are: stop claiming, let runs finish for `grace`, end the rest, record every
     /// outcome, close the session, leave gossip.
     package func run(until stopping: AsyncStream<Void>, grace: Duration) async {
+        // Each task returns whether its end should stop the node.
         await withTaskGroup(of: Bool.self) { group in
             group.addTask {
                 for await _ in stopping { break }
@@ -62,7 +62,7 @@ package struct Node: Sendable {
                 return true
             }
             if await context.runner.open() {
-                await context.dispatcher.handle(.held(true))
+                await context.dispatcher.handle(.held(true))  // `followHold` lifts this.
                 await context.keys.syncAtStart()
                 await context.gossip.start()
                 group.addTask {

@@ -87,7 +87,7 @@ package enum NodeCommand {
             settings.tags.merge(Member.Transience.forgottenAfterStop.tags) { $1 }
         }
         if let slots = invocation.number("slots") {
-            (settings.slots, settings.slowCallLimit) = (slots, 0)
+            (settings.slots, settings.slowCallLimit) = (slots, 0)  // Slow calls need slots too.
         }
         if let rate = invocation.number("catch-up-rate") { settings.scheduling.catchUpRate = rate }
         if let term = invocation.duration("session-term") {
@@ -195,6 +195,6 @@ package enum NodeCommand {
         else {
             throw .invalid("callback-url", text, "Write a URL such as https://example.org/web1")
         }
-        return String(match.1)
+        return String(match.1)  // This is the URL without its trailing slashes.
     }
 }

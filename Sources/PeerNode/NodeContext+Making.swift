@@ -181,8 +181,7 @@ private struct NodeBuilder {
         )
     }
 
-    /// Opens the logs for reading, and writes the files that give the runner its log store and host
-    /// settings.
+    /// Opens the logs for reading, and writes the runner's log store and host settings to files.
     private func openLogs() throws -> any LogReader {
         let data = settings.member.dataFolder
         try FileStore.makeFolder(RunnerFile.folder(in: data), mode: 0o700)
@@ -247,8 +246,7 @@ private struct NodeBuilder {
         )
         return Dispatcher(
             loop: loop,
-            // The dispatcher identifies jobs by uid, so its reads need not wait for name
-            // resolution.
+            // The dispatcher identifies jobs by uid, so its reads need not resolve names.
             store: services.store.namingJobs(by: .stored),
             machine: .init(
                 me: me,
@@ -262,8 +260,7 @@ private struct NodeBuilder {
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica)
                 do throws(StoreError) { try await addStoreOnlyNodes(to: &jobs, services) } catch {
-                    // Jobs with `shards: nodes` are retried later, so that they do not delay the
-                    // others.
+                    // Jobs with `shards: nodes` are retried later, so as not to delay the others.
                     log.warning("sessions.unavailable", ["error": "\(error)"])
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }

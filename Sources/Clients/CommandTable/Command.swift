@@ -157,8 +157,8 @@ package struct Option: Equatable, Sendable {
     package enum Count: Equatable, Sendable {
         /// Repeating the option is an error, because it would be ambiguous.
         ///
-        /// Global options are exempt: the last value wins, so that a value in a shell alias can be
-        /// overridden.
+        /// Global options are exempt: the last value wins, so that it can override a shell
+        /// alias.
         case once
         /// Every value is kept.
         ///

@@ -25,6 +25,7 @@ struct CommandLineReader {
 
     mutating func read(_ line: [String]) throws(UsageError) -> Request {
         rest = line[...]
+        // If the program has subcommands too, a leading word names one instead of the root command.
         if table.isGroup([]), line.first?.hasPrefix("-") == false { command = nil }
         do throws(Stop) {
             try parseAll()
@@ -119,8 +120,7 @@ struct CommandLineReader {
         }
     }
 
-    /// Throws a usage error if the table suggests a command line to use instead of the unknown
-    /// command or option `word`.
+    /// Throws a usage error if the table suggests a command line in place of the unknown `word`.
     private func stopIfSuggestionExists(_ word: String) throws(Stop) {
         guard let line = table.suggestedLines[(path + [word]).joined(separator: " ")] else {
             return

@@ -156,7 +156,7 @@ package struct Invocation: Equatable, Sendable {
     package func text(_ name: String) -> String? { texts(name).last }
     /// All values of a repeated option, in the order given.
     package func texts(_ name: String) -> [String] {
-        reads.insert(name)
+        reads.insert(name)  // This removes the option from `unreadOptions`.
         return options[name] ?? []
     }
     package func number(_ name: String) -> Int? { text(name).flatMap { Int($0) } }

@@ -12,6 +12,7 @@ extension CommandTable {
     package func manualPage(section: Int, topics: [(title: String, text: String)] = []) -> String {
         var lines = [
             ".TH \(program.uppercased()) \(section) \"\" \"Rota \(version)\" \"Rota Manual\"",
+            // These turn off hyphenation and justification.
             ".nh", ".ad l",
             ".SH NAME", "\(program) \\- \(summary.roff)",
             ".SH SYNOPSIS", ".B \(program.roff)",
@@ -59,6 +60,7 @@ extension StringProtocol {
             default: return String(scalar)
             }
         }
+        // `\&` has no width, and keeps groff from reading the line as a request or a break.
         return (isEmpty || first == "." ? "\\&" : "") + escaped.joined()
     }
 }

@@ -55,6 +55,7 @@ package struct SettingsFile: Equatable, Sendable {
         let named =
             words.first { $0.hasPrefix("--") }?.dropFirst(2) ?? message.prefix { $0 != ":" }
         let lines = settings.filter { $0.name == named }
+        // Of several lines with that name, prefer the one whose value the message quotes.
         return (lines.first { message.contains($0.value.quoted) } ?? lines.first).map {
             "\(path):\($0.line)"
         }
@@ -105,8 +106,7 @@ package struct SettingsError: Error, Equatable, Sendable, CustomStringConvertibl
 }
 
 extension Invocation {
-    /// Returns a copy that takes unset options from `file`, and removes the overridden settings
-    /// from `file`.
+    /// Returns a copy that takes unset options from `file`, which loses its overridden settings.
     ///
     /// `--store` also overrides `store-file` and vice versa, as do all other such pairs.
     package func completed(by file: inout SettingsFile) -> Invocation {

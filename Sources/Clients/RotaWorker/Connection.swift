@@ -59,7 +59,7 @@ public struct Connection: Sendable {
 
         /// Whether another node, or a later attempt, may accept the request.
         ///
-        /// A node before 0.4.0 refuses starts with the code that a master uses.
+        /// `isFromMaster` counts because a node before 0.4.0 refuses starts with a master's code.
         var isTransient: Bool { status == 429 || status >= 500 || isFromMaster }
 
         var isFromMaster: Bool { code == "workers-ask-nodes" }
@@ -123,7 +123,7 @@ public struct Connection: Sendable {
                 if isFinished(response) { return response }
                 status = "it is \(response["state"]?.text ?? "unfinished")"
             } catch let error as ErrorResponse where !error.isTransient && !error.isNoSuchTimer {
-                // A timer that does not exist may still be in its outbox.
+                // A missing timer is not caught here but polled again: it may be in its outbox.
                 throw WorkerError(error.description)
             } catch {
                 try Task.checkCancellation()

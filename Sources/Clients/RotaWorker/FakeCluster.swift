@@ -148,6 +148,7 @@ public final class FakeCluster: Sendable {
         try state.withLock { state in
             let now = state.now
             state.entries.removeAll { entry in
+                // A declaration gives `keep` in milliseconds, as in `1500ms`.
                 let keep = specs[entry.job]?["timers"]?["keep"]?.text.flatMap {
                     Double($0.dropLast("ms".count))
                 }
@@ -220,6 +221,7 @@ public final class FakeCluster: Sendable {
         } catch let later as Later {
             (end, delay) = ("waiting", later.delay / .seconds(1))
         } catch {
+            // `retry: .never` is a negative delay. Without a request, the delay doubles from 1 s.
             let requestedDelay = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
             delay =
                 requestedDelay ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))

@@ -129,7 +129,7 @@ public final class Run: Sendable {
     /// Returns at most `limit` bytes of unsent log output, ending on a character boundary.
     func unsent(limit: Int) -> (offset: Int, text: String, isAll: Bool) {
         state.withLock {
-            var end = min(limit, $0.pending.count)
+            var end = min(limit, $0.pending.count)  // The loop skips UTF-8 continuation bytes.
             while end < $0.pending.count, $0.pending[end] & 0xC0 == 0x80 { end -= 1 }
             let text = String(decoding: $0.pending[..<end], as: UTF8.self)
             return ($0.offset, text, end == $0.pending.count)

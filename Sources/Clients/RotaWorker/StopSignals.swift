@@ -9,12 +9,11 @@ final class StopSignals: Sendable {
     /// The state of one signal, shared by all workers in the process.
     private final class Slot: Sendable {
         let arrivals = Atomic(0)
-        /// The number of listening workers, and the signal's action before the first one
-        /// registered.
+        /// The number of listening workers, and the signal's action before the first of them.
         let use = Mutex((listeners: 0, former: sigaction()))
     }
 
-    private static let slots = (0...64).map { _ in Slot() }
+    private static let slots = (0...64).map { _ in Slot() }  // Linux has signal numbers up to 64.
 
     private let numbers: [Int32]
     private let ended = DispatchSemaphore(value: 0)

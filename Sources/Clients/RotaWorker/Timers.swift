@@ -94,7 +94,7 @@ public struct Timers: Sendable {
             let batch = try timers[changes.count...].prefix(Self.batchLimit).prefix { timer in
                 let size = try timer.payload?.encodedText().utf8.count ?? 0
                 defer { bytes += size }
-                return bytes < Self.batchBytes
+                return bytes < Self.batchBytes  // The timer that crosses the limit is included.
             }
             changes += try await send(batch.map { ($0.key, $0.item) })
         }
@@ -114,7 +114,7 @@ public struct Timers: Sendable {
         if let fake = FakeCluster.current.get() {
             return fake.timers(of: job).first { $0.key == key }
         }
-        let doubt = "the timer could not be read"
+        let doubt = "the timer could not be read"  // Without a body, `change` sends a GET.
         let view = try await connection.change(nil, at: path(of: key), doubt: doubt)
         return view == .null ? nil : try TimerStatus(view)
     }

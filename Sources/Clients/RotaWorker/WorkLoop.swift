@@ -224,6 +224,7 @@ actor WorkLoop {
             }
         }
         if (error as? Connection.ErrorResponse)?.isFromMaster == true { masterIndices.insert(node) }
+        // If a master has answered here, another address may still belong to a node.
         let mayReachNode =
             masterIndices.contains(node) && masterIndices.count < connection.urls.count
         // A new token takes a moment to reach every node.
@@ -334,6 +335,7 @@ actor WorkLoop {
     private func applyReply(_ reply: JSON, for id: String, under lease: Lease) {
         guard let entry = open[id] else { return }
         open[id]?.lease = lease
+        // Without `go`, the run is no longer this worker's; only a running handler keeps its slot.
         if reply["go"] != .bool(true) {
             cancel(id)
             if entry.task == nil || entry.end != nil {

@@ -69,8 +69,7 @@ public struct Worker: Sendable {
         }
     }
 
-    /// Runs one handler locally without a node, passing the payload through JSON as a real run
-    /// does.
+    /// Runs one handler locally without a node, passing the payload through JSON as in a real run.
     ///
     /// - Returns: The run, with its ``Run/output`` and ``Run/results``.
     /// - Throws: The handler's error, or ``WorkerError`` if no handler has that name.

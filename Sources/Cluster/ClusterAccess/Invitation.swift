@@ -62,7 +62,6 @@ package struct Invitation: Equatable, Sendable {
     }
 }
 
-/// The reason an invitation is invalid.
 package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertible {
     case malformed
     case fingerprintMismatch(String)

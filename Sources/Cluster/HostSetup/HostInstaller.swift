@@ -254,6 +254,7 @@ struct HostInstaller {
 
     /// Ends a repeated command, first starting any member that the earlier one did not get to.
     func reportUnchanged() throws {
+        // This command fails only if the unit is installed but not active.
         let line = "systemctl is-active --quiet $1 || ! systemctl cat $1 >/dev/null 2>&1"
         let stopped = try programs.filter {
             try mayStart && Terminal.run(line, arguments: [$0.name]) != 0

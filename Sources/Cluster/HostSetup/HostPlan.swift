@@ -53,6 +53,7 @@ package struct HostPlan: Sendable {
         if programsKeepingAddresses.contains(program), existing != nil {
             for name in ["listen", "gossip", "advertise"] { values[name] = nil }
         }
+        // A host rule that the file already names is never replaced.
         if !file.values(of: "host-rule").isEmpty { values["host-rule"] = nil }
         let changed = values.sorted { $0.key < $1.key }
             .filter { name, value in

@@ -126,6 +126,7 @@ package enum InitCommand {
     /// Rejects a store in use: a second key would split the cluster into two isolated halves.
     private static func requireUnused(_ store: any LeaseStore) async throws {
         _ = try await withStoreRetries { try await store.identify() }
+        // The empty name sorts before all members, so the next object is a member if any exists.
         let start = MemberDocument.key(of: NodeName(""))
         let first = try await store.snapshot(after: start, limit: 1).records.first?.key
         guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }

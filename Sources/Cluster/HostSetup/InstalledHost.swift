@@ -20,7 +20,7 @@ struct InstalledHost {
         ring = try KeyRing(file: try FileStore.read(layout.keyFile, limit: KeyRing.fileLimit))
     }
 
-    /// Whether the host was set up to run `program`.
+    /// Whether the host runs `program`: a node always, a master if it has the authority's key.
     func runs(_ program: MemberProgram) -> Bool {
         program == .node || FileStore.exists(layout.authorityKeyFile)
     }

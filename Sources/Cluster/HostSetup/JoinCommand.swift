@@ -72,7 +72,7 @@ package enum JoinCommand {
         do {
             admission = try await client.requestAdmission(retryingUntil: start)
         } catch {
-            // A host that already has all that it asks for has no reason to wait for a master.
+            // After one failed round, wait for a master only if the host is not already set up.
             var planned = host
             try planned.chooseAddress()
             if (error as? JoinClient.Refusal)?.isAboutRequest != true,
@@ -112,7 +112,7 @@ package enum JoinCommand {
         of invitation: Invitation
     ) async -> Bool {
         guard let installed = host.installed else { return false }
-        // If this cannot be established, the caller reports why the host was not admitted.
+        // A different authority or different settings throw, which leaves `isRemoved` nil.
         let isRemoved = await ifSuccessful {
             _ = try invitation.authority(in: try FileStore.read(installed.layout.authorityFile))
             try host.requireSame(as: installed, for: program)
@@ -120,7 +120,7 @@ package enum JoinCommand {
             let request = try query.with(["store": .string(installed.storeURL())])
             return try await step.run(request, as: host.user, of: program)["removed"] == true
         }
-        return isRemoved == false
+        return isRemoved == false  // For `nil`, the caller reports why the host was not admitted.
     }
 
     /// Checks that the store is reachable, then sets up `host` with the secrets in `response`.

@@ -38,7 +38,7 @@ struct ServiceProcess {
             } catch { queue.finish(throwing: error) }
         }
         var (open, exit) = (Set(ChildStream.allCases), ChildExit?.none)
-        var result: [UInt8]?
+        var result: [UInt8]?  // `nil` until the zero byte has arrived.
         for try await event in events {
             switch event {
             case .output(.err, let bytes): Terminal.write(bytes, to: .errors)
@@ -77,6 +77,7 @@ struct ServiceProcess {
 
     private func unitVariables() throws -> [String: String] {
         let show = "systemctl show \(program.name) 2>/dev/null --value --property"
+        // Prints the unit's own variables and then its environment files, as `NAME=value` lines.
         let script = """
             \(show) Environment | xargs -r -n 1 printf '%s\\n'
             \(show) EnvironmentFiles | sed 's/ (ignore_errors=.*//' |

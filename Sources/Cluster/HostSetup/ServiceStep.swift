@@ -32,7 +32,7 @@ package struct ServiceStep: Sendable {
         return reply["result"] ?? .null
     }
 
-    /// The child's side: reads the request from standard input, and writes the reply.
+    /// The child's side: reads a request from standard input, and replies after any other output.
     func serve() async -> Int32 {
         let reply: Value
         do {
@@ -43,7 +43,7 @@ package struct ServiceStep: Sendable {
             reply = ["result": try await perform(try JSON.parse(request))]
         } catch { reply = ["error": .string("\(error)")] }
         Terminal.flush()
-        Terminal.write([0] + JSON.bytes(reply), to: .output)
+        Terminal.write([0] + JSON.bytes(reply), to: .output)  // A zero precedes the reply.
         return 0
     }
 }

@@ -23,5 +23,5 @@ func withStoreRetries<Response>(
             try await Task.sleep(for: pause)
         }
     }
-    return try await request()
+    return try await request()  // The last attempt, whose error is thrown.
 }

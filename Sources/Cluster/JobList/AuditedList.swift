@@ -27,8 +27,7 @@ package protocol AuditedList: ReplicatedList {
     ///
     /// - Returns: The report if this completes a pass over all rows, or else `nil`.
     func scrub(limit: Int) async throws(ReplicaError) -> ScrubReport?
-    /// Retains the changes after `revision` for lagging members; see
-    /// ``ReplicaSettings/keptBatches``.
+    /// Retains the changes after `revision` for lagging members (``ReplicaSettings/keptBatches``).
     func keep(neededAfter revision: Revision?) async throws(ReplicaError)
 }
 

@@ -70,7 +70,6 @@ package struct BucketSums: Equatable, Sendable {
         buckets.indices.filter { buckets[$0] != other.buckets[$0] }
     }
 
-    /// Returns the index of the bucket that `key` hashes to.
     static func bucket(of key: ObjectKey) -> Int {
         var hash = FowlerNollVo()
         hash.add(key.tenant.utf8)

@@ -76,7 +76,6 @@ extension FeedError: CustomStringConvertible {
     }
 }
 
-/// Settings of one ``ChangeFeed``.
 package struct FeedSettings: Equatable, Sendable {
     /// How long a watcher may wait for a revision that this copy has not seen yet.
     package var futureTimeout = Duration.seconds(5)
@@ -156,6 +155,7 @@ package final class ChangeFeed: Sendable {
         handle: (UInt64) -> Bool
     ) async {
         await withCheckedContinuation { continuation in
+            // `number` is the new waiter's id, and `alarm` is set if an earlier timer is needed.
             let (number, alarm) = state.withLock { state -> (UInt64?, MonotonicInstant?) in
                 // Do not sleep if a change was written since the caller's read.
                 guard state.head == nil || state.head == seen else { return (nil, nil) }

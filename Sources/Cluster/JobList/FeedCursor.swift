@@ -27,7 +27,7 @@ package final class FeedCursor: Sendable {
 
     private struct State {
         var phase: Phase
-        var waiter: UInt64?
+        var waiter: UInt64?  // The number of the current wait, by which `cancel` wakes it.
         var isCancelled = false
         /// Whether the watcher was notified that it is lagging and has not caught up yet.
         var isLagging = false
@@ -212,7 +212,7 @@ package final class FeedCursor: Sendable {
             guard head >= revision else {
                 throw .compacted(horizon: await feed.replica.horizon, head: head)
             }
-            guard head == revision else { return nil }
+            guard head == revision else { return nil }  // A change has arrived since the read.
             guard SystemClock.monotonic < deadline else { return [.bookmark(revision)] }
             try await wait(whileAt: revision, until: deadline)
             return nil

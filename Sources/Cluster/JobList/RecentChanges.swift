@@ -88,8 +88,7 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// Returns up to `limit` batches after `revision`, totalling at most about `bytes`; `nil` on a
-    /// cache miss, when the log must be read.
+    /// Up to `limit` batches after `revision`, of at most about `bytes`; `nil` on a cache miss.
     func changes(after revision: Revision, limit: Int, bytes: Int) -> [ChangeBatch]? {
         state.withLock { state in
             guard !state.isClosed else { return nil }

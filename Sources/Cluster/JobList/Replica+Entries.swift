@@ -87,7 +87,7 @@ extension Replica {
                 page.next = row.integer(0) + 1
                 guard let revision = row.revision(at: 5) else { continue }
                 if let odd = row.optionalText(3) {
-                    page.others.append(UID(odd))
+                    page.others.append(UID(odd))  // The column `odd` holds a uid of another form.
                     continue
                 }
                 let outline = row.optionalInteger(4)

@@ -48,7 +48,7 @@ extension Replica {
             let values = start.columns + [kindValue]
             return try await page(where: "\(bounds) AND deleted=0", values, limit: limit).records
         }
-        // A key of another tenant or kind sorts before or after this tenant's entire range.
+        // A key of another tenant or kind sorts after this range, leaving no rows, or before it.
         let first = ObjectKey(tenant: tenant, kind: kind, name: "")
         if let key, key.tenant != tenant || key.kind != kind, key > first { return [] }
         let name = key.map { $0 > first ? $0.name : "" } ?? ""

@@ -99,7 +99,7 @@ struct RetentionRule {
         let count = meta.nextLogged - entry.number
         let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
         let age = entry.at.duration(to: newest)
-        let divisor: Int64 = withSlack ? 10 : .max
+        let divisor: Int64 = withSlack ? 10 : .max  // Dividing by `.max` adds no slack.
         let isTooLarge = count > most + most / divisor || meta.logBytes > bytes + bytes / divisor
         guard isTooLarge || age > settings.keptAge else { return false }
         guard let needed, entry.position.revision > needed else { return true }

@@ -89,8 +89,7 @@ package actor Replica: ReplicatedList {
         observers.withLock { $0.append(observer) }
     }
 
-    /// Releases the file so that it can be reopened; all later reads and writes throw
-    /// ``ReplicaError/unavailable(_:)``.
+    /// Releases the file; later reads and writes throw ``ReplicaError/unavailable(_:)``.
     package func close() async {
         isClosed = true
         recent.close()
@@ -169,6 +168,7 @@ package actor Replica: ReplicatedList {
     package func applyFromPeer(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
         var blocked: (revision: Revision, why: String)?
         var accepted = batches
+        // Accept only the batches before the first new revision that is quarantined.
         for (index, batch) in batches.enumerated() where quarantineCount > 0 {
             let revision = batch.position.revision
             guard revision > file.meta.position.revision, let why = try quarantined(revision) else {

@@ -88,7 +88,7 @@ actor ReplicaBuilder: ListInstallation {
                 )
                 entries.append(entry)
             }
-            // An empty table numbers its rows from 1.
+            // SQLite numbers the rows of a new table from 1, which matches `number` above.
             try connection.insert(checked.rows.count, into: Self.objects, columns: 13) {
                 checked.rows[$0].fields.bind(&$1, from: bytes)
             }

@@ -25,7 +25,7 @@ struct OutlineCounts {
         return number
     }
 
-    /// Writes the reference counts to the database and clears the cache.
+    /// Writes the reference counts other than 1, which new rows start with, and clears the cache.
     mutating func write(to connection: Connection) throws {
         let sql = "UPDATE outline SET users=? WHERE number=?"
         for (number, users) in numbers.values where users != 1 {
@@ -61,9 +61,7 @@ struct EntryRow {
 }
 
 extension Connection {
-    /// Updates the entry of the object in row `number` to match `record`.
-    ///
-    /// `isNew` means that the row did not exist before.
+    /// Updates the entry of the object in row `number`; `isNew` means that the row was just added.
     func updateEntry(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws {
         guard record.key.kind == .job else { return }
         guard !record.isDeleted else { return try removeEntry(number) }
@@ -121,7 +119,7 @@ extension Connection {
 
     /// Rebuilds the entries if release 0.1.0, which usually omitted the tenant, wrote any outlines.
     func addTenantsToOutlines() throws {
-        // The tenant is the last field, and no other field ends in a quotation mark.
+        // The tenant is the last field, and no other field ends in a quotation mark (`x'22'`).
         let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"
         guard try integer(sql) == 1 else { return }
         try inTransaction {

@@ -73,6 +73,8 @@ extension Connection {
     }
 
     /// Returns the row number of `key`, whether it is undeleted, and the digest of the whole row.
+    ///
+    /// The query selects `NULL` in place of the body, which the digest does not need.
     func stored(_ key: ObjectKey) throws -> (number: Int64, isLive: Bool, digest: Digest)? {
         let sql = """
             SELECT tenant, kind, name, uid, version, epoch, sequence, deleted, NULL, digest,

@@ -98,6 +98,7 @@ final class ReplicaFile {
         let sums = try connection.bucketSums()
         let file = ReplicaFile(connection: connection, meta: meta, sums: sums)
         let end = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
+        // If the log has nothing beyond the objects, both must end at the same position.
         guard let end, end.number >= meta.nextLogged else {
             let logEnd = end?.position ?? meta.horizon
             return logEnd == meta.position ? file : nil
@@ -127,7 +128,7 @@ final class ReplicaFile {
     /// SQLite finds and removes journals by name, so a connection that outlived the rename could
     /// mistake the new file's journal for its own.
     func close() throws {
-        connection = try Connection(path: ":memory:")
+        connection = try Connection(path: ":memory:")  // Releasing the old connection closes it.
         isClosed = true
     }
 

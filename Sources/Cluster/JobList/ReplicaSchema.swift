@@ -10,9 +10,8 @@ enum ReplicaSchema {
 
     /// Tables derived from the job documents, so that a node starts without reading any document.
     ///
-    /// An `outline` is the scheduling part of a job, shared by similar jobs. An `entry` links a
-    /// job's `object` row to its outline; its uid is in `high` and `low`, or in `odd` if not
-    /// numeric.
+    /// An `outline` is the scheduling part of a job, shared by `users` jobs. An `entry` links a
+    /// job's `object` row to its outline; its uid is in `high` and `low` if numeric, else `odd`.
     static let columns = """
         CREATE TABLE outline(
           number INTEGER PRIMARY KEY AUTOINCREMENT,

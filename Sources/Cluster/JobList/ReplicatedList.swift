@@ -62,7 +62,6 @@ package protocol ReplicatedList: Sendable {
     func finishInstallation() async throws(ReplicaError) -> Position
 }
 
-/// The result of applying batches to a replica.
 package enum ApplyOutcome: Equatable, Sendable {
     /// Every batch was applied, now or earlier.
     case applied(Position)

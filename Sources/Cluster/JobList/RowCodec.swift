@@ -53,6 +53,7 @@ enum RowCodec {
         rows.put(column: 8, of: row)
     }
 
+    /// Replaces `head` with the head of `row`; the numbers are positions in ``columns``, from 0.
     static func head(of row: borrowing Row, into head: inout ByteWriter) {
         head.bytes.removeAll(keepingCapacity: true)
         for column in 0..<4 as Range<Int32> { head.put(column: column, of: row) }

@@ -19,7 +19,6 @@ package enum TailReport: Equatable, Sendable {
     case regressed(have: Position, store: Position)
 }
 
-/// Settings of one ``StoreTailer``.
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
@@ -125,6 +124,7 @@ package actor StoreTailer {
         do {
             var head = try await store.pulse().head
             if have != head, head.revision <= have.revision {
+                // The replica is ahead or has diverged: either the store or the replica is wrong.
                 guard let confirmed = try await confirmedHead() else {
                     return .regressed(have: have, store: head)
                 }

@@ -14,8 +14,7 @@ internal import Vocabulary
 /// Identifies the caller of a request by its bearer token.
 ///
 /// The tokens of services are looked up in the local copy of the job list, and personal tokens in
-/// the store. The tokens of nodes and masters are
-/// checked against the cluster's keys.
+/// the store. The tokens of nodes and masters are checked against the cluster's keys.
 package final class Authorizer: Sendable {
     private static let backupPath = Endpoints.backup().path
     /// How often the use of one token is recorded at most.

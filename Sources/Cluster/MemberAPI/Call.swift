@@ -43,9 +43,7 @@ package struct Call: Sendable {
 
     // MARK: Parameters
 
-    /// Whether the request is a dry run.
-    ///
-    /// The router has already rejected values that are not Boolean.
+    /// Whether the request is a dry run; the router has rejected values that are not Boolean.
     package var isDryRun: Bool {
         request.parameter(DryRunQuery.name).flatMap(QueryBoolean.parse) ?? false
     }

@@ -7,7 +7,7 @@ extension HTTPRequest {
     /// The path under which a reverse proxy serves this member, without a slash at its end.
     package var prefix: String {
         (header("x-forwarded-prefix") ?? "").split(separator: "/").map {
-            "/" + PercentCoding.encode(PercentCoding.decode($0))
+            "/" + PercentCoding.encode(PercentCoding.decode($0))  // Encode exactly once.
         }.joined()
     }
 }

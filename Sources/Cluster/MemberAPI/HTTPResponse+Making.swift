@@ -6,7 +6,6 @@ internal import Manifests
 package import Vocabulary
 
 extension HTTPResponse {
-    /// A successful response with a `body` of the media `type`.
     package init(_ body: [UInt8], type: String, headers: [(name: String, value: String)] = []) {
         self.init(status: 200, headers: [("Content-Type", type)] + headers, body: .bytes(body))
     }

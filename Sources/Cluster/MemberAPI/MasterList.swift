@@ -5,7 +5,7 @@ package import JobList
 internal import Membership
 
 extension Replica {
-    /// The `host:port` of at most eight masters among `members`, those that run first.
+    /// The `host:port` of at most eight masters among `members`, with the live ones listed first.
     ///
     /// Stopped masters are included, since a client keeps the list; removed ones are not.
     package nonisolated func masterAddresses(among members: [Member]) async -> [String] {

@@ -23,8 +23,7 @@ package struct MemberClient: Sendable {
         self.token = token
     }
 
-    /// Sends one request to the member at `address` (`host:port`), and returns the response even if
-    /// its status is an error.
+    /// Sends one request to the member at `address` (`host:port`); an error status does not throw.
     ///
     /// No proxy is used: members reach one another directly, as their gossip does.
     package func send(

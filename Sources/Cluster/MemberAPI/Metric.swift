@@ -40,7 +40,6 @@ package enum Metric: String, CaseIterable, Sendable {
     /// The most scheduled jobs that one scrape has metrics of.
     package static let jobLimit = 5_000
 
-    /// The Prometheus metric type.
     package enum Kind: String, Sendable { case gauge, counter }
 
     /// The metric type, derived from the Prometheus rule that counter names end in `_total`.

@@ -31,7 +31,7 @@ package struct PathPattern: Sendable {
         guard path.segments.count == segments.count else { return nil }
         var (theirs, theirVerb) = (path.segments, path.verb)
         if segments.last == Self.freeText, verb.isEmpty, let last = path.lastSegment {
-            theirs[theirs.count - 1] = last
+            theirs[theirs.count - 1] = last  // A colon belongs to the key, and starts no verb.
             theirVerb = ""
         }
         guard theirVerb == verb else { return nil }

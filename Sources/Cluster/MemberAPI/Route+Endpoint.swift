@@ -84,7 +84,7 @@ extension Payload {
             self = try DecodingContext.checked { Self.table.read(document, at: $0)?.document }
         } catch {
             // Name the field in the message, since not every client shows JSON pointers.
-            let field = error.errors.first.map { $0.pointer.dropFirst(2) } ?? ""
+            let field = error.errors.first.map { $0.pointer.dropFirst(2) } ?? ""  // Drops `#/`.
             let reason =
                 field.isEmpty
                 ? error.reason : Reasons.validation.atField(String(field), error.reason)

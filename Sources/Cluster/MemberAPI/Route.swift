@@ -51,7 +51,6 @@ package struct Route: Sendable {
         self.handler = handler
     }
 
-    /// Returns a copy of this route whose requests are counted as `share`.
     package func counted(as share: Share) -> Self { modified(self) { $0.share = share } }
 
     /// Whether the route supports `tenant=*`.

@@ -75,7 +75,7 @@ package struct Router: Sendable {
         let open = OpenResponse(watchedBy: watch, slot: RequestSlot(among: shares))
         let response = await open.response { [request] in
             let translated = await compatHandler(request, open)
-            open.slot.release()
+            open.slot.release()  // Only the compatibility handler uses this slot.
             if let translated { return translated }
             do { return try await dispatch(request, open) } catch {
                 return error.problem.response
@@ -154,7 +154,7 @@ package struct Router: Sendable {
         }
         await flagMissingTenant(in: &response, to: call, route)
         if route.method != "GET", await isOnHold() {
-            response.headers.append((Endpoints.holdHeader, "?1"))
+            response.headers.append((Endpoints.holdHeader, "?1"))  // True, as in RFC 8941.
         }
         if request.header(Endpoints.mastersHeader.lowercased()) != nil, let masters {
             let addresses = await masters().joined(separator: ",")
@@ -183,6 +183,7 @@ package struct Router: Sendable {
         _ principal: Principal,
         _ route: Route
     ) async throws {
+        // A name is accepted at once if it is valid or the caller has a role in that tenant.
         guard let tenant, principal.roles[tenant] == nil, !ObjectKey.isValid(name: tenant) else {
             return
         }

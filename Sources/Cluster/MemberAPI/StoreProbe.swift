@@ -30,7 +30,7 @@ package final class StoreProbe<Output: Sendable>: Sendable {
         let ticket = tickets.add(1, ordering: .relaxed).newValue
         let isFirst = listeners.withLock { listeners in
             defer { listeners[tenant, default: [:]][ticket] = listener }
-            return listeners[tenant] == nil
+            return listeners[tenant] == nil  // Evaluated before `defer` adds the listener.
         }
         if isFirst { Task { publish(await ifSuccessful { try await query() }, about: tenant) } }
         let timer = Task { [timeout] in

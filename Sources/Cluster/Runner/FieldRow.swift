@@ -58,7 +58,7 @@ extension FieldRow {
     static func objects(of rows: [Self], with shared: [String: Value] = [:]) -> [[UInt8]] {
         guard !rows.isEmpty else { return [] }
         let (common, positions) = commonFields(of: rows)
-        let opening = JSON.bytes(common.object.with(shared)).dropLast()
+        let opening = JSON.bytes(common.object.with(shared)).dropLast()  // It lacks the `}`.
         let names = positions.map { JSON.bytes(.string(Column.names[$0])) + ":".utf8 }
         return rows.map { row in
             var bytes: [UInt8] = []
@@ -94,7 +94,7 @@ extension FieldRow {
         let columns = varying.cells.enumerated().compactMap { index, cell in
             cell.array.map { (index: index, cells: $0) }
         }
-        let count = columns.first?.cells.count ?? 1
+        let count = columns.first?.cells.count ?? 1  // Without varying fields there is one row.
         guard columns.allSatisfy({ $0.cells.count == count }) else { return [] }
         let common = Self(members[.common] ?? .null)
         return (0..<count).map { number in

@@ -27,7 +27,6 @@ struct Orphans {
         Self(runs: [entry], groups: groups.filter { $0.name == entry.run.text }, journal: journal)
     }
 
-    /// Sends `signal` to all of these processes.
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         for group in groups where signal == .kill && group.isPopulated { group.kill() }
         let known = runs.flatMap { journal.members(of: $0, in: snapshot) }

@@ -31,8 +31,9 @@ package struct OutageRule: Sendable {
         let untilTakeover = monotonic.duration(to: trust.until) + order.spec.flow.outageGrace
         // A clock that is set back during the outage must not give the task more time.
         let now = max(wall, renewal.wall + renewal.monotonic.duration(to: monotonic))
-        let endIfNow = now + (trust.grace + Self.margin)
+        let endIfNow = now + (trust.grace + Self.margin)  // It is gone by then if stopped now.
         let successor = min(order.successorAt, endIfNow + limit)
+        // The task may use the later of two deadlines: the takeover, or its successor's start.
         return min(limit, max(.zero, untilTakeover, endIfNow.duration(to: successor)))
     }
 }

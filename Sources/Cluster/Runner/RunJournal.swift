@@ -193,7 +193,7 @@ package final class RunJournal {
         }
         lines += steps.forgotten.map { Self.line(of: $0, [Self.forgotten]) }
         guard !lines.isEmpty else { return }
-        guard !journaled.isEmpty else { return file.clear() }
+        guard !journaled.isEmpty else { return file.clear() }  // No run is left to recover.
         defer { compactIfLarge() }
         try file.append(contentsOf: lines)
     }
@@ -245,7 +245,6 @@ package final class RunJournal {
         }
     }
 
-    /// Whether `entry` was recorded since the machine last booted.
     func isOfThisBoot(_ entry: Entry) -> Bool { entry.bootID == Self.bootID }
 
     /// The processes in `snapshot`, a scan for leftovers, that belong to the run of `entry`.

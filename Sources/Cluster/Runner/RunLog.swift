@@ -185,7 +185,7 @@ final class RunLog {
     /// Whether facts are pending because they changed too soon after the last write.
     var hasPendingFacts: Bool { hasNewFacts && isOpen && !isFailing }
 
-    /// The next write, or `nil` if there is nothing to do now.
+    /// Takes the next write from the pending lines and facts; `nil` if there is nothing to do now.
     func next(at now: MonotonicInstant) -> Work? {
         guard !isComplete, !isHeldBack else { return nil }
         if canStoreWhole, !isEnding, collector.pendingBytes <= WholeLog.byteLimit { return nil }

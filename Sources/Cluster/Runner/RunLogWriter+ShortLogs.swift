@@ -21,8 +21,7 @@ extension RunLogWriter {
     private static let enoughLogsForCommit = OrderBatch.countLimit
     private static let maxLogsPerCommit = 256
 
-    /// Records a run's start, and returns whether it closely follows another while the log store is
-    /// healthy.
+    /// Records a run's start; returns whether it closely follows another and the store is healthy.
     ///
     /// Such a run briefly holds back its log, to store it whole in a commit shared with others. A
     /// lone run has nothing to share, so its first line is written at once.
@@ -45,6 +44,7 @@ extension RunLogWriter {
         } else if shortLogs.firstLogWithDeadline != first {
             shortLogs.firstLogWithDeadline = first
             schedule(after: Self.commitDelay) {
+                // The deadline has no effect if a commit has taken `first` in the meantime.
                 $0.storeShortLogs(isOverdue: $0.shortLogs.waiting.first?.run == first)
             }
         }

@@ -39,7 +39,6 @@ final class RunLogWriter {
     /// Whether anything of the run's log is still to be written.
     func hasWrites(for run: RunID) -> Bool { logs[run] != nil || abandonedLogs[run] != nil }
 
-    /// Begins the log of a run that starts now.
     func beginLog(of order: RunOrder) {
         let output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
@@ -185,7 +184,7 @@ final class RunLogWriter {
             if entry.isContinued { _ = try await sink.lengths(of: [run]) }
             try await sink.open(run, job: entry.job, keep: entry.keep)
         case .findEnd:
-            let page = try await sink.read(run, from: .max, limit: 0)
+            let page = try await sink.read(run, from: .max, limit: 0)  // Only the end is needed.
             guard !page.isComplete else { throw .closed(run) }
             return page.end
         case .append(let batch, let start): return try await sink.append(batch, to: run, at: start)

@@ -6,6 +6,7 @@ extension RunMachine {
     /// The run's final state and the reason for it, with all notes.
     var outcome: (RunState, RunEnding) {
         let (state, reason) = verdict
+        // An end is unconfirmed if the work may still be running, here or on another machine.
         let isLostInApp = state == .lost && rules.isRemote
         let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
         let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
@@ -15,7 +16,7 @@ extension RunMachine {
         }
         let notes: [Reason?] = [
             startObstacle,
-            unread == reason ? nil : unread,
+            unread == reason ? nil : unread,  // Omit the note if it is already the reason.
             ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
             state == .lost && !isKilledOrTimedOut ? rules.lossAdvice : nil,
             remoteUnconfirmedEnd?.note,

@@ -17,7 +17,7 @@ extension RunMachine.Rules {
             switch code {
             case 126 where !isContainer: "the shell could not execute the command"
             case 127 where !isContainer: "the shell found no such command"
-            case 129...192: limitDescription(forSignal: code - 128)
+            case 129...192: limitDescription(forSignal: code - 128)  // 128 + a signal
             default: nil
             }
         if let meaning { return (.failed, .relaying("\(exit): \(meaning)")) }

@@ -41,7 +41,7 @@ package struct RunMachine: Equatable, Sendable {
     private var phase = Phase.idle
     /// The first reason to stop the run; set only if the main process was still running.
     private(set) var stop: Stop?
-    /// What has ended the wait for leftover processes; it counts if there still were any.
+    /// Why the wait for leftover processes was ended; it becomes `stop` if any are then found.
     private var leftoverStop: Stop?
     /// Whether a kill or a timeout has occurred, even if another cause came first.
     private(set) var isKilledOrTimedOut = false
@@ -224,7 +224,7 @@ package struct RunMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         if ending == nil, !hasTaskExited, stop == nil { stop = cause }
-        if state(for: cause) != .lost { isKilledOrTimedOut = true }
+        if state(for: cause) != .lost { isKilledOrTimedOut = true }  // Other causes count as lost.
         switch phase {
         case .idle where !isKilledOrTimedOut:
             return giveBack(because: reason(for: cause))
@@ -307,6 +307,7 @@ package struct RunMachine: Equatable, Sendable {
         case .lingering where rules.leftovers == .leave:
             return [.leave] + finish()
         case .lingering where !isTreeGone:
+            // The cause matters only if the job waits for leftovers, until a timeout or shutdown.
             let timeout = timeoutAt.flatMap { $0 <= now ? rules.timeout : nil }
             let cause = timeout.map(Stop.timeout) ?? .shutdown
             return endLeftovers(because: cause, grace: rules.leftoverGrace, at: now)

@@ -79,6 +79,7 @@ extension RunManager {
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
+            // The latest time at which the runner can have died; the run's lease may outlast it.
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
             if SystemClock.monotonic < death + WorkerLease.maxLength {
                 let isSuccessBarred = entry.isSuccessBarred || !isOfThisBoot

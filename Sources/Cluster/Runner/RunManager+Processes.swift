@@ -78,7 +78,7 @@ extension RunManager {
         var leaders = processes.mailers.union(spareIDs).union(containers.processIDs)
         leaders.formUnion(PluginCredentials.processIDs)
         leaders.formUnion(runs.values.compactMap { $0.task?.processID })
-        // A snapshot is read on first use, which must precede the look at starting children.
+        // `isComplete` reads the lazy snapshot, which must precede the look at starting children.
         guard snapshot.isComplete else { return }
         leaders.formUnion(starts.tasks.values.compactMap(\.processID))
         ChildReaper.reapStrays(in: snapshot, sparing: leaders)

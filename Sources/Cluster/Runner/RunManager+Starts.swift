@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// The starts that are under way on other threads, including those whose runs have ended.
 struct StartsInProgress {
-    /// How long later orders wait for a start, which keeps their order and the threads few.
+    /// How long a start blocks the next one, so that quick starts keep their order on few threads.
     private static let turn = Duration.milliseconds(5)
 
     var tasks: [RunID: StartingTask] = [:]
@@ -104,7 +104,7 @@ extension RunManager {
             task.end(.kill, in: snapshotOfThisTurn())
             return task.release()
         }
-        // A task without a child of its own may be stopped until this moment.
+        // If the task was stopped before it had a child, `.startCancelled` ends its run instead.
         guard !start.child.isCancelled else { return }
         do throws(SpawnError) {
             try adopt(prepared, as: entry)

@@ -37,7 +37,7 @@ extension RunManager {
             reapStrays(in: snapshotOfThisTurn())
             return try ContainerRun(plan, by: containers, in: context)
         case .http(let read): identity = read
-        case .other: break
+        case .other: break  // Like HTTP calls, these are started by the next `switch`.
         }
         switch order.spec.task {
         case .shell, .container: preconditionFailure("\(run) was not prepared")

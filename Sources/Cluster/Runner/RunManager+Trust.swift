@@ -47,6 +47,7 @@ extension RunManager {
 
     /// Ends the runs that have no time left; `grace` caps the delay between TERM and KILL.
     private func endOverdueRuns(grace: Duration?) {
+        // Both clocks are taken as of the last poll, since later renewals may still be unread.
         let time = loop.polledAt
         let wall = SystemClock.wall - time.duration(to: SystemClock.monotonic)
         let overdue = runs.values.filter {

@@ -11,7 +11,7 @@ internal import Workers
 extension RunManager {
     /// Creates the lease under which a worker can take the run.
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
-        _ = try order.filling(task.payload)
+        _ = try order.filling(task.payload)  // Throws now if the payload cannot be filled in.
         let app = AppName(task.app, in: order.name.tenant)
         let lease = WorkerLease(app: app, fence: order.grant.fence, at: SystemClock.monotonic)
         runs[order.grant.run]?.lease = lease
@@ -40,8 +40,7 @@ extension RunManager {
         armLeaseCheck()
     }
 
-    /// Handles a worker's report and responds for each run; an end is journaled before the
-    /// response.
+    /// Handles a worker's report and responds for each run; an end is journaled first.
     func handleReport(_ report: WorkReport) -> WorkResponse {
         let (worker, now) = (report.worker, SystemClock.monotonic)
         var response = WorkResponse()
@@ -71,6 +70,7 @@ extension RunManager {
             }
             response.runs[run.text] = isIgnoredSuccess ? WorkResponse.refusal : outcome.response
             if outcome.response["go"] == true { response.grant(lease, to: run.text) }
+            // The worker keeps this run, so record when it would cancel the handler by itself.
             if outcome.response != WorkResponse.refusal, outcome.end == nil, let trust {
                 cancelledBy = trust.until + WorkerLease.cancelMargin
             }

@@ -69,8 +69,7 @@ package actor RunManager: EventLoopActor {
     lazy var reporter = RunReporter(journal: journal, logWriter: logWriter, report: report)
     var isSlowCallCheckArmed = false
     var isLeaseCheckArmed = false
-    /// The time by which workers will have cancelled their handlers if this runner stops
-    /// responding.
+    /// When workers will have cancelled their handlers if this runner stops responding.
     var cancelledBy: MonotonicInstant?
     /// Asks the node for what a run needs of it, such as sending its messages.
     var sendToNode: @Sendable (RunnerEvent) -> Void = { _ in }
@@ -197,7 +196,7 @@ package actor RunManager: EventLoopActor {
         if isStopping {
             handle(.shutdown(grace: .zero), for: run)
         } else if let kill = earlyKills[run] {
-            if rules.isAdopted { handle(.granted, for: run) }
+            if rules.isAdopted { handle(.granted, for: run) }  // Its pod exists and must be killed.
             self.kill(kill)
         } else {
             handle(.granted, for: run)

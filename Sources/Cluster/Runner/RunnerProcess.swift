@@ -57,6 +57,7 @@ package enum RunnerProcess {
                 await manager.stopAll(grace: settings.service?.grace ?? .zero)
             }
             let status: @Sendable () async -> String = { "\(await manager.active.count) running" }
+            // A runner that is a service sends watchdog pings to systemd until this scope ends.
             async let _ = settings.service == nil ? () : ServiceManager.report(status)
             await group.next()
             group.cancelAll()

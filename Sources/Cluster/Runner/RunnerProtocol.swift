@@ -208,6 +208,7 @@ extension RunnerRequest {
         case .start:
             guard let document = line[.order] else { return nil }
             guard var order = RunOrder(document) else {
+                // An invalid order becomes a batch that only names its run as unreadable.
                 return Line(document).run.map { .startBatch(OrderBatch(unreadable: $0)) }
             }
             order.secrets = DecryptedSecrets(in: line.value)
@@ -322,6 +323,7 @@ extension SessionTrust {
     fileprivate var members: Line {
         [
             .session: .integer(session.rawValue), .grace: .integer(grace.milliseconds),
+            // `until` is sent in nanoseconds since boot.
             .until: .integer(Int64(until.sinceBoot.attoseconds / 1_000_000_000)),
         ]
     }

@@ -17,7 +17,7 @@ package actor RunnerServer: EventLoopActor {
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
-    /// The newest protocol version that this runner shares with the connected node.
+    /// The newest protocol version shared with the node; ``RunnerEvent`` says what each one adds.
     private var version: Int64 = 1
     /// The connected node's pending requests, which are dropped when a new connection arrives.
     private var requests = RequestQueue()
@@ -217,7 +217,7 @@ package actor RunnerServer: EventLoopActor {
                 $0.callback(run, token: token, outcome: outcome)
             }
             send(.callback(number, isKnown: isKnown))
-        case .ping(let number): send(.callback(number, isKnown: false))
+        case .ping(let number): send(.callback(number, isKnown: false))  // Echoes the number.
         case .deliver(let number, let delivery):
             // The request number is valid only on the connection that sent it.
             Task { [node] in
@@ -398,8 +398,7 @@ package actor RunnerServer: EventLoopActor {
         schedule(after: settings.idleTimeout) { $0.exitIfUnused() }
     }
 
-    /// Exits if no node has reconnected, nothing runs and every log is written; unrecorded reports
-    /// are safe on disk.
+    /// Exits if there is no node, run or unwritten log; unrecorded reports are safe on disk.
     private func exitIfUnused() {
         guard node == nil, !isExiting else { return }
         if isIdle { beginExit() } else { scheduleExitCheck() }

@@ -133,8 +133,9 @@ extension PlanLibrary {
                 )
                 return acquire((key, { use.rule(zip(named, versions).map { $0.calendar[$1] }) }))
             }
-            append(schedule, through: piece.through)
+            append(schedule, through: piece.through)  // It is `nil` before a calendar exists.
         }
+        // The last change of a calendar within the period ends an era, as an edit of the job does.
         guard let cut = pieces.dropLast().last?.through else { return }
         plan.lastEraEnd = max(plan.lastEraEnd ?? cut, cut)
     }

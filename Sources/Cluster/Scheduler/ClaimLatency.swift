@@ -16,7 +16,7 @@ struct ClaimLatency: Sendable {
     /// - Complexity: O(n log n), where n is at most 200.
     var p99: Duration? {
         guard times.count >= Self.minSamples else { return nil }
-        let rank = (times.count * 99 + 99) / 100
+        let rank = (times.count * 99 + 99) / 100  // 99% of the count, rounded up.
         return times.sorted()[min(rank, times.count) - 1]
     }
 }

@@ -163,6 +163,7 @@ struct FireQueue: Sendable {
             _ = seconds.popFirst()
         }
         var fire = opened.last
+        // Take the earliest of the next opened slot, the next alarm and the next unopened list.
         if let alarm = alarms.first, fire.map({ alarm < $0 }) ?? true { fire = alarm }
         if let entry = seconds.first {
             let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].minOffset)

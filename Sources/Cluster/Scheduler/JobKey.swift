@@ -28,8 +28,7 @@ extension JobKey {
     }
 }
 
-/// A job's uid as bits or as a string, which seeds its hashed cron fields (`H`), its jitter and its
-/// node ranking.
+/// A job's uid as bits or text, which seeds its hashed cron fields (`H`), jitter and node ranking.
 enum JobSeed: Sendable {
     case bits(UIDBits)
     case text(String)

@@ -49,8 +49,7 @@ struct JobPlan: Sendable {
     }
 
     let tenant: String
-    /// The time zone inherited by jobs that run after this one, set even if the job has no
-    /// schedule.
+    /// The time zone that jobs running after this one inherit, set even if it has no schedule.
     let timeZone: String
     /// Identifies the nodes that may run the job, and their order.
     let rankingGroup: RankingGroup
@@ -193,7 +192,7 @@ struct PlanLibrary: Sendable {
         add(-1, toCountsOf: plan)
         if let kept = plan.kept {
             if shared[kept] == index { shared[kept] = nil }
-            calendars.record(index, uses: nil, in: "")
+            calendars.record(index, uses: nil, in: "")  // The plan now uses no calendars.
         }
         ranking.release(plan.rankingGroup, handler: plan.worker?.handler)
         releaseSchedules(of: plan)
@@ -218,7 +217,7 @@ struct PlanLibrary: Sendable {
         for schedule in plan.spans.compactMap(\.schedule) { schedules.release(schedule) }
     }
 
-    /// The plans' size in bytes, excluding the outlines kept for sharing.
+    /// The plans' size in bytes, with 32 for each array's header, but without the kept outlines.
     var footprint: Int {
         let spans = plans.reduce(0) { sum, plan in
             sum + 32 + plan.spans.capacity * MemoryLayout<JobPlan.Span>.stride

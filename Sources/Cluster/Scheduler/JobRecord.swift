@@ -164,6 +164,7 @@ struct JobRecord: Sendable {
     mutating func pack(_ job: JobState) -> Int64? {
         let time = job.position.unixMilliseconds
         var (code, overflow): (UInt64, Int64?) = (Self.beginning, nil)
+        // The lower bound excludes the times that would get the reserved codes 0 and 1.
         if time > 1 - Self.bias, time < Self.bias {
             code = UInt64(time + Self.bias)
         } else if job.position != .startOfTime {

@@ -160,7 +160,8 @@ struct JobTable: Sendable {
 
     private static let planMask: UInt64 = 1 << 28 - 1
     private static let noPlan = planMask
-    /// The index of the base revision is in bits 28 to 31, where 15 means none.
+    /// A record's `origin` has the plan in bits 0 to 27, the index of the base revision in bits 28
+    /// to 31 (15 means none), and the offset from that base in bits 32 to 63.
     private static let baseShift: UInt64 = 28
     private static let offsetShift: UInt64 = 32
     private static let noBase: UInt64 = 15

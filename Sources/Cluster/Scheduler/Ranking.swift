@@ -27,7 +27,7 @@ struct Ranking: Sendable {
         var usesDefaultOrder = false
     }
 
-    private static let unknown: Int16 = -1
+    private static let unknown: Int16 = -1  // In `ranks`, a rank that is not computed yet.
     private static let ineligible: Int16 = -2
     /// The group of jobs that any node may run, in the plain order.
     static let everybody: RankingGroup = 0
@@ -62,6 +62,7 @@ struct Ranking: Sendable {
     private mutating func dropRanks(all: Bool) {
         changeCount += 1
         guard !all else { return }
+        // The caches of the other routes stay valid, if they were valid before this change.
         for index in caches.indices where caches[index]?.key.route != .leastLoaded {
             if caches[index]?.changeCount == changeCount - 1 {
                 caches[index]?.changeCount = changeCount
@@ -77,7 +78,7 @@ struct Ranking: Sendable {
         app.newestBuild(in: candidates.lazy.map(\.tags))
     }
 
-    /// Which handlers have jobs at this node, and which at other nodes only.
+    /// The handlers with jobs that only other nodes may run, and those of the same apps here.
     ///
     /// - Complexity: O(groups), and O(members) for each group that excludes this node.
     var workerPlacement: WorkerPlacement {
@@ -172,6 +173,7 @@ struct Ranking: Sendable {
         }
         guard rank != Self.ineligible else { return nil }
         guard case .roundRobin = context.route else { return Int(rank) }
+        // The order rotates by one place for each scheduled time.
         let count = Int64(caches[group]?.eligible.count ?? 1)
         return Int(((Int64(rank) - context.ordinal) % count + count) % count)
     }

@@ -30,6 +30,7 @@ struct ScheduleLibrary: Sendable {
         var next: Instant?
 
         mutating func next(after instant: Instant) -> Instant? {
+            // The cached result holds from `from` until `next`, or forever if there is no `next`.
             if from <= instant, next.map({ instant < $0 }) ?? true { return next }
             from = instant
             next = schedule.next(after: instant)

@@ -84,7 +84,7 @@ extension SchedulerMachine {
             under: rules,
             within: PlanLimits(
                 scheduledTimes: settings.timesPerItem,
-                // An item is admitted whole, so one with more runs than the quota never would be.
+                // The store admits all of an item's runs or none, so over the quota ask for one.
                 runs: rules.overQuotaSince == nil ? capacity : min(1, capacity),
                 catchUps: budget.available(at: now.monotonic),
                 runsBefore: catchUps[slot].flatMap { $0.cursor == cursor ? $0.runs : nil } ?? 0
@@ -139,8 +139,7 @@ extension SchedulerMachine {
         jobs.plan(of: slot).flatMap { plans[$0].worker }
     }
 
-    /// How many more runs `batch` may have of a job that needs `worker`, and the share that is used
-    /// up if that is why it may have none.
+    /// How many more runs of the job `batch` may have, and the used-up share if that allows none.
     private func capacity(
         in batch: ClaimBatch,
         for worker: WorkerRequirement?,
@@ -260,7 +259,7 @@ extension SchedulerMachine {
             let isPassed =
                 mayHavePassed && passedShards.hasPassed(jobs[record: slot].shard, at: due)
             let isOld = due.duration(to: now.wall) > stagger(for: slot)
-            // During a read, a backlog of timers would take the worker's free slot every time.
+            // A worker's job skips the read, during which a backlog of timers would take the slot.
             guard hasCompetitors(slot), worker(of: slot) == nil, isPassed || isOld else {
                 return ready.insert(item)
             }
@@ -411,7 +410,7 @@ extension SchedulerMachine {
             moveCursor(slot, to: cursor)
             waitUntilDue(slot, at: now)
         case .stale, .disabled, .gone:
-            // The job was edited while the claim was in flight, so retry with the new version.
+            // If the job or its calendars changed during the claim, retry with the new version.
             let calendars = jobs.plan(of: slot).map { plans[$0].calendars }
             guard jobs.revision(of: slot) == item.revision, calendars == item.calendars else {
                 jobs[slot].knowsCursor = false
@@ -536,7 +535,6 @@ private struct ClaimBatch {
     /// The run slots that were free at the start.
     let slots: Int
     var request: ClaimRequest
-    /// The number of scheduled times examined so far.
     var examined = 0
     /// The number of runs planned for each tenant's lane.
     var laneRuns: [String: Int] = [:]

@@ -82,7 +82,7 @@ extension SchedulerMachine {
             let expected = last.wall + elapsed
             if now.wall + Self.jumpTolerance < expected {
                 shortenDelays(at: now)
-                (auditSlot, auditAt) = (0, now.monotonic)
+                (auditSlot, auditAt) = (0, now.monotonic)  // Restart `audit(at:)` at once.
             }
             if now.wall > expected + Self.jumpTolerance {
                 planClock.recordJump(from: expected, now.monotonic)
@@ -113,8 +113,7 @@ extension SchedulerMachine {
 
     // MARK: Due
 
-    /// Gives every job and pending start whose time has come its next step, up to the limit per
-    /// call.
+    /// Gives each due job and pending start its next step, up to the limit per call.
     mutating func findDue(at now: Moment) {
         var count = 0
         while let first = fires.first(jobs), first.at <= now.wall, count < settings.jobsPerCall {
@@ -286,7 +285,7 @@ extension SchedulerMachine {
             let draws = [short, short, long].map { Int64.random(in: 0...$0, using: &random) }
             jitters = (base, draws.map { .milliseconds($0) })
         }
-        let step = min(rank, 3)
+        let step = min(rank, 3)  // `rank` is at least 1, and `jitters` has one delay per step.
         let jitter = jitters?.delays[step - 1] ?? .zero
         return base + (stagger(for: slot) * step + jitter)
     }
@@ -314,7 +313,6 @@ extension SchedulerMachine {
         makeReady(entry.pendingStart)
     }
 
-    /// Queues `pendingStart` for the next claim.
     mutating func makeReady(_ pendingStart: PendingStart) {
         pendingStarts.enter(pendingStart.id, .ready)
         let rank = jobs.slot(of: pendingStart.key.job).flatMap {
@@ -368,6 +366,7 @@ extension SchedulerMachine {
         let hasReadWork = readingCount > 0 || !pendingReads.isEmpty || unreadSlot != nil
         if hasClaimWork || hasReadWork { wakes.append(now.wall + .seconds(1)) }
         let hasUnknown = pendingClaims.requests.contains(where: \.isUnknown)
+        // Wake to send or resend claims: after the backoff, or at once if a request may be sent.
         if !ready.isEmpty || hasUnknown {
             if let until = pendingClaims.backoff.until, until > now.monotonic {
                 add(until)

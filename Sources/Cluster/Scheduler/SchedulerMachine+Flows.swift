@@ -83,7 +83,7 @@ extension SchedulerMachine {
         {
             time = time - delay
         }
-        let hasOwnZone = spec.isFollower && spec.timeZone != "UTC"
+        let hasOwnZone = spec.isFollower && spec.timeZone != "UTC"  // UTC counts as not set.
         let firstPlan = first.flatMap { jobs.plan(of: $0) }
         let inherited = schedule?.zoneName ?? firstPlan.map { plans[$0].timeZone }
         let zone = hasOwnZone ? spec.timeZone : inherited ?? spec.timeZone

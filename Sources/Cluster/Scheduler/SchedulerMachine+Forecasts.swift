@@ -8,6 +8,7 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: job), jobs[slot].knowsCursor else { return nil }
         let state = jobs[slot]
         guard state.isAhead else { return state.position }
+        // A position taken from other nodes' reports counts only while those reports reach it.
         return settledThrough(slot) >= state.position ? state.position : nil
     }
 
@@ -15,8 +16,7 @@ extension SchedulerMachine {
 
     /// The earliest start of a run of `job` scheduled after `instant`, possibly the end of time.
     ///
-    /// A run scheduled during a pause may be caught up when the pause ends. `nil` for an unknown
-    /// job.
+    /// A run scheduled during a pause may be caught up when it ends. `nil` for an unknown job.
     package mutating func nextStart(
         of job: UID,
         after instant: Instant,

@@ -18,6 +18,7 @@ extension SchedulerMachine {
                 remove(slot)
                 return markIndexFull(entry.uid)
             }
+            // A full load may repeat the same revision and plan; then nothing changes.
             guard entry.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan else {
                 return plans.release(plan, &ranking)
             }
@@ -69,10 +70,10 @@ extension SchedulerMachine {
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
         if let old { plans.release(old, &ranking) }
-        // An edit moves a cursor back only from so far ahead.
+        // An edit may move back a cursor that is far in the future, so such a cursor is reread.
         if jobs[slot].position.isAhead(of: now.wall) { jobs[slot].knowsCursor = false }
         reschedule(slot, at: now)
-        // The worker that its due runs wait for may never come, as after a rollback.
+        // Retry the runs that wait for the former worker, which may never come after a rollback.
         guard let formerNeed, formerNeed != worker(of: slot) else { return }
         for item in workerWaits.removeAll(waitingFor: formerNeed) { retry(item, at: now) }
     }
@@ -260,8 +261,7 @@ extension SchedulerMachine {
 
     /// The job's first scheduled time that this node has yet to handle.
     ///
-    /// An unhandled schedule change counts as such a time, so that a claim moves the cursor past
-    /// it.
+    /// An unhandled schedule change counts too, so that a claim moves the cursor past it.
     mutating func nextDueTime(_ slot: JobSlot) -> Instant? {
         let instant = jobs[slot].position
         guard let plan = jobs.plan(of: slot) else { return nil }

@@ -42,7 +42,7 @@ extension SchedulerMachine {
         from id: RequestID,
         joining other: RequestID?
     ) -> RequestID? {
-        let target = other ?? makeRequestID()
+        let target = other ?? makeRequestID()  // `finish` below takes `other` out, to extend it.
         lanes.jobs.formUnion(uids.compactMap { jobs.slot(of: $0) })
         guard let sentAt = pendingClaims.requests.first(where: { $0.id == id })?.sentAt else {
             return nil

@@ -217,7 +217,7 @@ extension SchedulerMachine {
     private func templateRecord(at now: Moment) -> JobRecord? {
         let state = JobState(position: now.wall, phase: .unread)
         var record = JobRecord.blank
-        guard record.pack(state) == nil else { return nil }
+        guard record.pack(state) == nil else { return nil }  // `pack` returns what does not fit.
         record.loadMarker = loading.generation
         return record
     }

@@ -45,7 +45,7 @@ extension SchedulerMachine {
         let ofNode = fairShare.room(holding: taken, free: workerWaits.nodeCapacity - reserved)
         guard let workers = workerWaits.allSlots(serving: need) else { return ofNode }
         let isShared = workers.haveOtherHandlers || plans.sharesHandler(plan)
-        // A poll tells of no slot that was freed since, and the job's runs may be in other workers.
+        // Neither is exact: slots may have been freed since the poll, or runs be in other workers.
         let spare = max(workers.count - taken.own, spareSlots(for: need) - planned.ofWorkers.total)
         let ofWorkers = FairShare.runs(amongTenants: false, amongJobs: isShared)
             .room(holding: taken, free: spare)
@@ -63,7 +63,7 @@ extension SchedulerMachine {
         return pendingClaims.requests.reduce(known) { $0 + $1.slots[keyPath: kind][holder] }
     }
 
-    /// Lets as many items wait for a slot again as their shares have room for.
+    /// Moves items that wait for a share to the queues for slots, as far as their shares have room.
     mutating func retryShareWaits() {
         guard !shareWaits.queues.isEmpty else { return }
         for index in shareWaits.queues.indices {
@@ -72,7 +72,7 @@ extension SchedulerMachine {
                 if let slot = waitingJob(of: item) {
                     let holder = Occupancy.Holder(jobs.uid(of: slot), of: item.tenant)
                     let room = room(of: slot, as: holder, free: pendingClaims.available)
-                    // The tenant's queue must not wait behind one job that has its own share.
+                    // A job that has used up only its own share must not block its tenant's queue.
                     let waitsOnlyForOwnShare =
                         shareWaits.queues[index].share.job == nil && room.count == 0
                         && !room.isTenantFull

@@ -32,7 +32,7 @@ extension SchedulerMachine {
                 jobs[record: slot].shard.number + bucket * VirtualShard.count / TimerBuckets.count
             let shard = VirtualShard(number: number % VirtualShard.count)
             guard let rank = ranking.rank(group, shard, context) else { return nil }
-            if rank == 0 { buckets.insert(TimerBuckets(bucket: bucket)) }
+            if rank == 0 { buckets.insert(TimerBuckets(bucket: bucket)) }  // Rank 0 claims first.
         }
         return TimerAssignment(revision: jobs.revision(of: slot), buckets: buckets)
     }

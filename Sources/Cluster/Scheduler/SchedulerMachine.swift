@@ -51,6 +51,7 @@ package struct SchedulerMachine: Sendable {
     var passedShards = PassedShards()
     /// Jobs that wait for higher-ranked nodes to try first; may contain stale entries.
     var turns: [JobHandle] = []
+    /// The number of jobs that are really waiting for their turn.
     var turnCount = 0
     /// The node on which each job with a sticky route last ran.
     var lastNodes: [JobSlot: LastNode] = [:]

@@ -22,7 +22,6 @@ struct SettledShards: Sendable {
         reported[shard.number]
     }
 
-    /// Adds `change` to the shard's number of jobs that may have an undecided due run.
     mutating func count(_ shard: VirtualShard, undecided change: Int32) {
         undecided[shard.number] += change
     }

@@ -4,8 +4,7 @@
 /// There are 4,096 small tables with open addressing. They grow one at a time, by a quarter, so no
 /// single edit rehashes ten million jobs.
 ///
-/// - SeeAlso: Knuth, "The Art of Computer Programming", volume 3, 6.4, algorithm L, and R for
-///   removal.
+/// - SeeAlso: Knuth, "The Art of Computer Programming", volume 3, 6.4, algorithms L and R.
 struct UIDTable: Sendable {
     /// The most slots there can be.
     static let limit = (1 << Int(slotBits)) - 1
@@ -17,12 +16,14 @@ struct UIDTable: Sendable {
     private var segments: [[UInt32]] = Array(repeating: [], count: 1 << segmentBits)
     private var counts: [UInt32] = Array(repeating: 0, count: 1 << segmentBits)
 
-    /// The table's size in bytes.
+    /// The table's size in bytes: entries, array headers (32), and references and counts (8 + 4).
     var footprint: Int {
         segments.reduce(0) { $0 + $1.capacity * 4 + ($1.isEmpty ? 0 : 32) } + segments.count * 12
     }
 
     /// Makes room for about `count` slots, so that none of the tables has to grow.
+    ///
+    /// Here and below, `hashes` returns the hash of a slot's uid.
     mutating func reserve(_ count: Int, hashes: (JobSlot) -> UInt64) {
         let even = count >> Int(Self.segmentBits)
         // Tables are not filled evenly; four standard deviations do for nearly all.
@@ -34,7 +35,6 @@ struct UIDTable: Sendable {
         }
     }
 
-    /// The result of a lookup.
     enum LookupResult {
         case slot(JobSlot)
         /// The key was not found, and would be inserted here.

@@ -70,7 +70,6 @@ struct VerdictPlan: Equatable, Sendable {
     /// The job's new cursor: the last time decided, or its last schedule change if that is later.
     private(set) var to: Instant
     private(set) var end = End.complete
-    /// The number of scheduled times examined.
     private(set) var examined = 0
     /// Catch-up runs so far, those of earlier plans included.
     private(set) var catchUpRuns: Int
@@ -100,6 +99,7 @@ struct VerdictPlan: Equatable, Sendable {
             }
         }
         let newest = timeline.newest(after: cursor, through: now) { scheduledTime in
+            // For a time in an outage, the search continues from the start of that outage.
             rules.outage(of: scheduledTime, at: now)?.from
         }
         for due in DueTimes(periods: timeline.periods[...], after: cursor, through: now) {
@@ -146,7 +146,7 @@ struct VerdictPlan: Equatable, Sendable {
         if let since = rules.overQuotaSince,
             scheduledTime.duration(to: since) <= rules.misfires.startDeadline
         {
-            // Under `all`, a newer run does not replace one that may still start.
+            // The time has waited for the quota. Only `all` still runs it, up to its deadline.
             guard case .all = rules.misfires.policy, age <= rules.misfires.startDeadline else {
                 return .skip(.quota)
             }

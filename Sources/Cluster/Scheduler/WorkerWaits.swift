@@ -34,6 +34,7 @@ struct WorkerWaits: Sendable {
     /// How many runs may be claimed, besides those that claims in flight have `reserved`.
     func capacity(for need: WorkerRequirement, besides reserved: [WorkerRequirement: Int]) -> Int {
         let able = slots(serving: need)
+        // Runs that are won or reserved, and that these workers could serve, may take their slots.
         let competing = [won, reserved, reservedForTimers].joined().filter { other in
             able.contains { $0.serves(other.key) }
         }

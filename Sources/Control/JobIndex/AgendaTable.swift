@@ -67,7 +67,7 @@ package struct AgendaTable {
         }
         guard item.starts + item.suppressedStarts > 0 else { return }
         found.append(item)
-        guard found.count > 2 * limit else { return }
+        guard found.count > 2 * limit else { return }  // Trim only now and then, as it sorts.
         found = items
         cutoff = found.last?.first
     }

@@ -98,7 +98,7 @@ package struct JobQuery: Sendable {
                 throw Self.invalidTerm(key + value, ["next<90s"], or: "next>1h")
             }
             needsNext = true
-            let isWithin = key == "next<"
+            let isWithin = key == "next<"  // A job that is never due again matches neither form.
             return { [now] in $0.job.next.map { now.duration(to: $0) < span } == isWithin }
         default:
             let keys = ["state:", "label:", "owner:", "node:", "name:", "next<"]

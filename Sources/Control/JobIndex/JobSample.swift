@@ -5,7 +5,7 @@ internal import Vocabulary
 /// Tenants take turns, each with its jobs by name, so that a large tenant cannot hide the others.
 package struct JobSample {
     private let limit: Int
-    /// Each tenant's candidates; none is named after its `last`, once there were too many.
+    /// Each tenant's candidates; once they were cut back, names that sort after `last` are ignored.
     private var tenants: [String: (jobs: [JobSummary], last: String?)] = [:]
     private var total = 0
 

@@ -50,6 +50,7 @@ package struct JobSelection {
             case .updated: facts.job.updated
             }
         let sortKey = (time?.unixMilliseconds ?? (isDescending ? .min : .max), facts.job.key)
+        // Keep the job only if it is among the first so far, and comes after the cursor.
         guard first.count <= limit || precedes(sortKey, first[limit]),
             after.map({ precedes($0, sortKey) }) ?? true
         else { return }

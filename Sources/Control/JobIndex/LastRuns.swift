@@ -48,6 +48,7 @@ package actor LastRuns {
         defer { isReading = false }
         if !hasAllEvents { position = nil }
         try await applyEvents()
+        // Read the jobs that are not cached, or whose run a wrong clock has dated in the future.
         let unknown = jobs.flatMap {
             $0.values.map(\.uid).filter { job in
                 guard let cached = runs[job] else { return true }
@@ -97,6 +98,7 @@ package actor LastRuns {
             for run in found where !incomplete.contains(run.key.scheduledTime) {
                 let time = run.key.scheduledTime
                 let step = run.cause.isShard ? try await store.shardedStep(of: run.key) : nil
+                // A shard's success counts only if all shards of its time have succeeded.
                 guard let step, step.phase != .ended || !step.state.isSuccessful else {
                     return run.finishedAt ?? run.claimedAt
                 }
@@ -121,7 +123,7 @@ package actor LastRuns {
     private func noteSuccess(after run: RunRecord) {
         guard let known = successes[run.key.job], run.cause.timer == nil else { return }
         if run.cause.isShard {
-            successes.removeValue(forKey: run.key.job)
+            successes.removeValue(forKey: run.key.job)  // The other shards matter; reread it.
         } else if run.state.isSuccessful, let end = run.finishedAt, known.isNil(orAtMost: end) {
             successes[run.key.job] = end
         }
@@ -134,7 +136,7 @@ package actor LastRuns {
             for case .ended(let run, _) in batches.flatMap(\.events) {
                 noteSuccess(after: run)
                 if run.cause.isShard {
-                    runs.removeValue(forKey: run.key.job)
+                    runs.removeValue(forKey: run.key.job)  // The other shards matter; reread it.
                 } else if let known = runs[run.key.job], (known?.newest).isNil(orAtMost: run.id) {
                     runs[run.key.job] = Run(run, newest: run.id)
                 }

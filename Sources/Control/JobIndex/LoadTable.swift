@@ -36,8 +36,8 @@ package struct LoadTable {
         from first: Instant,
         besides pauses: [Pause] = []
     ) {
-        let tick = Duration.milliseconds(1)
-        var rest = max(first, start)
+        let tick = Duration.milliseconds(1)  // Converts between inclusive and exclusive bounds.
+        var rest = max(first, start)  // The earliest time that is not counted yet.
         while let due = schedule.next(after: rest - tick), due < end {
             if let pause = Pause.inForce(nil, planned: pauses, at: due) {
                 rest = min(pause.end, end) + tick

@@ -6,7 +6,6 @@ extension Problems {
     package static let search = SearchProblems()
 }
 
-/// The errors for invalid job filters and sort orders.
 package final class SearchProblems: Catalogue {
     package let searchTooLong = ProblemType<Int, Int>(
         "search-too-long",

@@ -33,7 +33,6 @@ package actor UpcomingJobs {
     private var isReading = false
     /// Whether the job list is being read in the background.
     package private(set) var isIndexing = false
-    /// The number of times that the time zone rules have changed.
     private var zoneUpdateCount = 0
 
     package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
@@ -214,7 +213,7 @@ package actor UpcomingJobs {
         var schedule: Schedule?
         var isRead = true
         do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
-        // The time zone rules may have changed during the `await`.
+        // `.startOfTime` marks the job as stale, also if the zone rules changed during the `await`.
         let due =
             isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
         summaries[tenant, default: [:]][name] = JobSummary(record, job, next: due)

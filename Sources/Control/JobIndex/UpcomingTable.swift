@@ -13,7 +13,7 @@ package struct UpcomingTable: Sendable {
     }
 
     private struct Slot: Sendable {
-        var name: String
+        var name: String  // Empty if the slot is vacant.
         /// The next due time; `nil` if none is known.
         var due: Instant?
         var hasCalendar: Bool
@@ -152,15 +152,14 @@ package struct UpcomingTable: Sendable {
 
     /// The jobs due after `now`, soonest first and each once, at O(log jobs) per step.
     ///
-    /// Jobs whose due time has passed or was invalidated are left out, as their next one is
-    /// unknown.
+    /// Jobs whose due time has passed or was invalidated are omitted, as the next one is unknown.
     func inOrder(after now: Instant) -> Order {
         Order(table: self, now: now, frontier: heap.isEmpty ? [] : [0])
     }
 
     private func isCurrent(_ entry: Entry) -> Bool { slots[Int(entry.slot)].due == entry.due }
 
-    /// Iterates over a heap without changing it, by a frontier of the visited entries' children.
+    /// Iterates over the heap in order; `frontier` holds the unvisited children of visited entries.
     package struct Order: Sendable {
         fileprivate let table: UpcomingTable
         fileprivate let now: Instant

@@ -81,6 +81,7 @@ package struct Master: Sendable {
             provider: api.provider,
             log: log
         ) {
+            // Session cookies may be limited to a path once all masters support that.
             !gossip.members.lacking(.scopedCookies).contains { $0.role == .master }
         }
         let client = MemberClient(certificates: server.certificates) {

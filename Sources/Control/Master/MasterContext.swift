@@ -57,7 +57,6 @@ struct MasterContext: Sendable {
     var keyRing: KeyRing { keys.keys.ring }
     var zones: ZoneCatalog { schedules.zones }
     var calendars: CalendarCache { operations.calendarCache }
-    /// Access to the job list in the store.
     var editor: Editor { operations.editor }
 
     /// The members that gossip knows, by name, without those that were removed for good.

@@ -88,7 +88,7 @@ enum MoveCommand {
             }
             if let file { try save(new, in: file) }
         } else if try setting.isSame(as: StoreSetting(old)) {
-            // This refuses a copy that is not finished.
+            // The setting already names the new store; this refuses a copy that is not finished.
             _ = try await openStore(old).identify()
         } else {
             throw MemberError(

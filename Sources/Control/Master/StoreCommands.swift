@@ -118,7 +118,7 @@ enum StoreCommands {
                 at: SystemClock.wall
             )
         }
-        // The store may have been accepted before, in a history that this restore has undone too.
+        // The new epoch must also exceed that of any earlier acceptance that the restore undid.
         let seen = invocation.text("data").flatMap {
             HistoryWitness(path: "\($0)/history").view.seen
         }

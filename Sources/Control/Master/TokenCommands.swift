@@ -131,7 +131,6 @@ enum TokenCommands {
         return token
     }
 
-    /// Formats `tokens` as a table with a header row.
     static func lines(of tokens: [ObjectRecord]) -> [String] {
         let rows = tokens.map { record -> [String] in
             let scope = TokenScope(record)

@@ -55,7 +55,7 @@ enum UserCommand {
         let source = AuditSource.command("user link")
         let name = invocation.argument("NAME") ?? ""
         do {
-            _ = try await accounts.createFirstUser(by: source)
+            _ = try await accounts.createFirstUser(by: source)  // Creates `admin`, once per store.
             print(site.link(try await accounts.link(for: .user(name), by: source)))
             return 0
         } catch {

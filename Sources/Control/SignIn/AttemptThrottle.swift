@@ -28,8 +28,7 @@ struct AttemptThrottle {
         return [Key(name: name, address: address), Key(name: name), Key(address: address)]
     }
 
-    /// Returns the time to wait, or `nil` to admit the attempt, which counts as failed until
-    /// `recordSuccess`.
+    /// Returns the wait, or `nil` to admit the attempt, which is a failure until `recordSuccess`.
     mutating func attempt(
         _ name: String,
         from address: String,
@@ -52,6 +51,7 @@ struct AttemptThrottle {
         return nil
     }
 
+    /// Forgets the pair's failures; the name and the address get back only this one attempt.
     mutating func recordSuccess(_ name: String, from address: String) {
         let keys = keys(name, address)
         failures[keys[0]] = nil

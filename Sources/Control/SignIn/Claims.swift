@@ -79,6 +79,7 @@ struct Claims {
     /// is verified. An address known to be unverified never counts as a group.
     var groups: [String]? {
         if groupsClaim == "email" {
+            // If the verification status is unknown, the claim counts as missing.
             return address?.isVerified == nil ? nil : verifiedAddress.map { [$0] } ?? []
         }
         guard let claim = Self.claim(at: groupsClaim[...], in: members) else { return nil }
@@ -96,8 +97,7 @@ struct Claims {
         return groups == nil && (refersElsewhere || hasOnlyFlag)
     }
 
-    /// The claim at a path such as `realm_access.roles`; a name may itself contain dots, as URLs
-    /// do.
+    /// The claim at a path such as `realm_access.roles`; a name may contain dots, as URLs do.
     private static func claim(at path: Substring, in document: Value) -> Value? {
         if let whole = document[String(path)] { return whole }
         for dot in path.indices where path[dot] == "." {

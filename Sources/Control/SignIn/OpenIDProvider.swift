@@ -186,6 +186,7 @@ package struct OpenIDProvider: Sendable {
         user.mail = claims.verifiedAddress
         user.unverifiedAddress = claims.unverifiedAddress
         let groups = Set(claims.groups ?? [])
+        // The roles ascend, so that a higher one overwrites a lower one below.
         let own = grants.filter { groups.contains($0.group) }.sorted { $0.role < $1.role }
         for (_, role, tenant, app) in own {
             let hasWholeTenant = own.contains {

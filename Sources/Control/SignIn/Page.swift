@@ -133,6 +133,7 @@ struct Page {
             <style>\(Self.style)</style>
             <main><b>Rota</b><h1>\(title)</h1>\(alert)\(content)</main></html>
             """
+        // The problem's headers are kept, except for the first, which is its Content-Type.
         return HTTPResponse(
             status: problem?.kind.status ?? 200,
             headers: [

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Turns a form, a link or a single sign-on into a browser's session.
 struct PageRoutes: Sendable {
-    /// Holds the secret of a single sign-on while the browser is at the provider.
+    /// Holds `SECRET` or `SECRET~LOGIN` for a single sign-on while the browser is at the provider.
     private static let flowCookie = "__Host-rota-sso"
     private static let flowLifetime = Duration.seconds(600)
 
@@ -31,6 +31,7 @@ struct PageRoutes: Sendable {
     ) -> Route {
         Route(method, path, .open, body: .bytes) { call in
             var page = Page(request: call.request)
+            // The form that approves a login is not a sign-in, and goes straight to `show`.
             if method == "POST", call.request.form[Page.approvalField] == nil {
                 do {
                     let form = Value.object(call.request.form.mapValues(Value.string))

@@ -63,6 +63,7 @@ struct SessionRoutes: Sendable {
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
     private func signOut(_ id: String?, _ call: Call) async throws -> Reply<Nothing> {
         let source = sessions.caller(of: call).source
+        // Any caller may end its own session; ending others requires unrestricted rights.
         if id == nil || id != call.principal.session { try await requireAllRights(call) }
         try await sessions.accounts.signOut(try account(call), session: id, by: source)
         let done = HTTPResponse(status: 204)
@@ -75,7 +76,7 @@ struct SessionRoutes: Sendable {
     /// Sessions are refused: a stolen one could use a link to outlive its expiry or set a password.
     private func link(_ request: Request<Nothing>) async throws -> LinkView {
         let call = request.call
-        // A user signs in by themselves.
+        // A personal token gets only the site's address, where its user signs in as usual.
         guard call.principal.personalTokenEnd == nil else {
             return LinkView { $0.link = sessions.site.url(for: call.request) + "/" }
         }

@@ -35,6 +35,7 @@ package enum CalendarExplanation {
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil
             func line(on date: CivilDate, isIn: Bool) -> Reason {
+                // A day is allowed if it is in the `only` calendar, or not in an `except` calendar.
                 let outcome = isIn == isOnly ? Reasons.why.dayAllowed() : shiftOutcome(of: date)
                 return Reasons.why.calendarDay(entry.name, weekday(of: date), date, isIn, outcome)
             }

@@ -3,7 +3,6 @@ package import Vocabulary
 
 /// The unfinished work of a chain, which shows the job that holds it up and why; pure.
 package struct ChainState: Sendable {
-    /// One job of the chain.
     package struct Step: Sendable {
         package let name: String
         package let uid: UID
@@ -37,7 +36,6 @@ package struct ChainState: Sendable {
 
     package init(cursor: Instant) { self.cursor = cursor }
 
-    /// Gives each step its runs in progress.
     package mutating func addOpenRuns(among recent: RecentRuns) {
         for index in steps.indices {
             steps[index].openRuns = recent.runs[steps[index].uid]?.filter(\.state.isOpen) ?? []
@@ -49,6 +47,7 @@ package struct ChainState: Sendable {
     ///
     /// Returns `nil` if it is the job's own work for that time, which the report already explains.
     func obstacle(for facts: WhyFacts) -> Obstacle? {
+        // Ignore future times, and those before the job's creation unless it has work for them.
         guard facts.createdAt < facts.at || facts.step != nil || !facts.waiting.isEmpty,
             facts.at <= facts.now
         else { return nil }
@@ -84,6 +83,7 @@ package struct ChainState: Sendable {
                 case .refused(.busyChain), .earlierBackfill: true
                 default: isSerial
                 }
+            // A start that waits to enter the chain is held up by the chain's oldest work.
             guard isQueued, !step.begunTimes.contains(time), !step.job.isPaused(at: now) else {
                 return own
             }
@@ -141,6 +141,7 @@ extension ChainState.Step {
             return runs(run)
         }
         if case .allow = job.spec.overlap { return obstacle(wait) }
+        // Without overlap, a start that is due waits for the further attempt of an earlier time.
         let retried = waiting.filter(\.cause.isFurtherAttempt).map(\.key.scheduledTime).min()
         guard start.notBefore <= now, let retried, retried < time else { return obstacle(wait) }
         return obstacle(to: retried, at: now)

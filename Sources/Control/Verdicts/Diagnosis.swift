@@ -44,7 +44,7 @@ package struct Diagnosis: Equatable, Sendable {
 
     package let work: Work
     package let obstacle: Obstacle
-    /// Since when neither its time, a pause nor a cooldown has held the work back.
+    /// Since when the work has been due, and not held back by a pause or a cooldown.
     package let since: Instant
     /// Whether somebody has asked for this wait, or another kind of incident reports it.
     package let isExpected: Bool

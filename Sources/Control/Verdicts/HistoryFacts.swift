@@ -85,6 +85,7 @@ package struct HistoryFacts: Sendable {
         facts.dueStatus = timeline.instant(atOrBefore: time) == time ? .due : .notDue
         facts.after = timeline.instant(after: time)
         facts.runs = (runs[time] ?? []).sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
+        // Ranges may be nested (see `mayBeInsideRange`), and the one that ends first applies.
         facts.skip = skips.filter { $0.covers(time) }.min { $0.through < $1.through }
         if facts.skip?.reason == .overlap { facts.findOverlappingRun(among: runs.values.joined()) }
         (facts.step, facts.window, facts.podWait) = (steps[time], windows[time], podWaits[time])

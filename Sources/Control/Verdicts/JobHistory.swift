@@ -17,13 +17,14 @@ package struct JobHistory: Sendable {
     package private(set) var pausedTimes: [Instant] = []
     /// The newest time of each recent period without records, which was either pruned or missed.
     package private(set) var unrecordedTimes: [Instant] = []
-    private var lastCause: [String]?
+    private var lastCause: [String]?  // The previous entry's cause, for `continues`.
 
     /// Builds the page of at most `limit` entries below `start`.
     ///
     /// - Complexity: Depends on the number of facts, not on the number of scheduled times.
     package init(_ facts: HistoryFacts, from start: HistoryCursor, limit: Int) {
         var changes = facts.changes.filter { $0.position < start }[...]
+        // Each time in `single` gets its own entry; others share one, back to the next bound.
         let single = facts.recordedTimes.union(facts.unscheduledSkipTimes)
         let bounds = facts.bounds + changes.map(\.position.time) + single
         var position = start
@@ -32,6 +33,7 @@ package struct JobHistory: Sendable {
             let recorded = single.lazy.filter { [position] in $0 <= position.time }.max()
             let candidates = [due, recorded, changes.first?.position.time]
             let newest = candidates.compactMap(\.self).max()
+            // Older records have not been read, so the page ends here.
             if let end = facts.completeFrom, (newest ?? .startOfTime) < end {
                 next = min(position, HistoryCursor(end - Self.tick))
                 return
@@ -48,6 +50,7 @@ package struct JobHistory: Sendable {
                 let bound = single.contains(time) ? nil : bounds.filter { $0 < time }.max()
                 position = HistoryCursor(bound ?? time - Self.tick)
                 if facts.newerRuns[time] != nil {
+                    // These times were not pruned by count, but older ones may have been by age.
                     position = max(position, HistoryCursor(facts.expiredThrough))
                 }
                 addTimes(after: position.time, through: time, facts)
@@ -151,6 +154,7 @@ extension HistoryFacts {
 
             let replaced = index == 0 ? common.now : versions[index - 1].head.updated
             var ends: Set<Instant> = []
+            // Whether no pause of this version follows `end`; it is true only once for each `end`.
             func isResumed(after end: Instant) -> Bool {
                 head.updated <= end && end < replaced && ends.insert(end).inserted
                     && version.pauses(at: end + .milliseconds(1)).isEmpty

@@ -50,7 +50,8 @@ package struct JobWaits: Sendable {
         guard let since = timers.oldest[.waiting] else { return nil }
         let work = Diagnosis.Work.timers(since: since)
         let general = diagnosis(of: work)
-        // A group that has only just got its turn does not explain a longer wait.
+        // A group that has only just got its turn does not explain a longer wait. Groups are the
+        // cause only if the first turn is later than both `since` and two seconds ago.
         guard timers.hasGroups,
             (timers.nextClaimTime ?? .endOfTime) > max(since, now - .seconds(2)),
             !general.lacksNode, general.obstacle != .refused(.paused)

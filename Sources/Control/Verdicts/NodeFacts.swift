@@ -63,6 +63,7 @@ package struct NodeFacts: Sendable {
     /// Who holds the slots of `node`, as far as `tenant` may know.
     func slots(of node: NodeName, for tenant: String, isTimer: Bool) -> SlotUse {
         let load = byName[node]?.load ?? MemberLoad()
+        // If a timer waits although slots are free, only the share for timers is described.
         let isShare = isTimer && load.running < load.slots
         let forTimers = FairShare.forTimers(of: Int(load.slots))
         let runs = (holders[node] ?? []).filter { $0.isTimer || !isShare }

@@ -64,6 +64,7 @@ struct SkipExplanation {
     }
 
     private static func overlap(_ facts: WhyFacts) -> (Reason, String?, VerdictView.Remedy?) {
+        // A cooldown is also recorded as an overlap; it is assumed if no other run had begun.
         let isOtherRunning = facts.overlappingRun.map { $0.claimedAt <= facts.at } ?? false
         if let length = facts.job.spec.flow.cooldown, !isOtherRunning {
             let setting = "cooldown=" + DurationText.format(length)

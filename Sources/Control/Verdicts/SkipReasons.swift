@@ -6,7 +6,7 @@ extension Reasons {
     package static let skips = SkipReasons()
 }
 
-/// A sentence for each ``SkipReason``, and the fragments that they are built from.
+/// A sentence for each ``SkipReason``, and their fragments; ``Wording`` explains `[[a||b]]`.
 package final class SkipReasons: Catalogue {
     package let skippedOne = Sentence<Reason, Instant>("skipped-one", "{why} (1 run, due {at})")
     package let skippedMany = Sentence<Reason, Int?, Instant, Instant>(

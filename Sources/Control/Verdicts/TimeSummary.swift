@@ -24,11 +24,12 @@ struct TimeSummary {
         let ending = deciding.flatMap { Self.ending(of: $0, facts) }
         var causes = outcome == .succeeded && facts.skip == nil ? [] : report.causes
         if let obstacle = report.chainObstacle {
-            // The obstacle says more than a time that has not begun can say about its own wait.
+            // For a time that has not begun, the obstacle replaces the less specific causes.
             if report.verdict == .waiting || report.verdict == .pending, facts.runs.isEmpty {
                 causes = []
             }
             causes.insert(obstacle.reason, at: facts.runs.isEmpty ? 0 : causes.count)
+            // It is not a wait if the chain is making progress on this same time.
             if !obstacle.isProgressing || obstacle.time != facts.at {
                 entry.waitsFor = modified(HistoryEntryView.Wait()) {
                     ($0.job, $0.at) = (obstacle.job, obstacle.time)
@@ -62,7 +63,7 @@ struct TimeSummary {
         guard runs.first?.cause.isShard == true else { return runs.first }
         var seen: Set<Shard> = []
         let last = runs.filter { seen.insert($0.key.shard).inserted }
-        // In a sample, a failure may lack the retry that succeeded.
+        // The runs may omit a successful retry, so the step, if known, says which shards failed.
         let failed = facts.step.map { Set($0.shards.failed) }
         let unsuccessful = last.filter {
             !$0.state.isSuccessful && failed?.contains($0.key.shard.index) != false

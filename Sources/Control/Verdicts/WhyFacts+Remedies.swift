@@ -24,7 +24,7 @@ extension WhyFacts {
         .init(.look, "rota job rm \(name)", Reasons.remedies.removeUndeclared())
     }
 
-    /// The command that ends the job's current pause, or else cancels its planned ones.
+    /// The command that resumes the job; with `--planned` if it is not paused yet but will be.
     func resuming(_ effect: Reason? = nil) -> VerdictView.Remedy {
         guard !job.isPaused(at: now), job.plannedPauses.contains(where: { $0.since > now }) else {
             return .init(.resume, "rota job resume \(name)", effect)

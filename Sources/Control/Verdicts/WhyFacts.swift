@@ -25,8 +25,7 @@ package struct WhyFacts: Sendable {
         package var summary: String
         /// The time when an edit replaced this schedule, or `nil` if it is current.
         package var until: Instant?
-        /// Whether the job's retained edits do not reach back this far, so the schedule may be
-        /// wrong.
+        /// Whether the schedule may be wrong, as the retained edits do not reach back this far.
         package var isGuessed = false
         package var isPaused = false
     }
@@ -135,6 +134,7 @@ extension WhyFacts {
             let hadFinished = run.finishedAt.map { $0 <= time } ?? false
             return run.key.scheduledTime < time && !hadFinished
         }.sorted { $0.id > $1.id }
+        // A later claim was waiting if it came within a minute, or was scheduled and needed a pool.
         overlappingRun =
             unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {

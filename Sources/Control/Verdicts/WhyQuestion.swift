@@ -68,12 +68,14 @@ package struct WhyQuestion: Equatable, Sendable {
         }
         if let early = timeline.timeBeforeCreation(in: matchRange) { return (early, .due) }
         let other = others.filter(matchRange.contains).min()
+        // A delayed start is meant unless another start matches or the time was passed over.
         func isMeant(delayedStart start: Instant) -> Bool {
             other == nil && !timeline.wasPassedOver(requested, beforeDelayTo: start, skip: skip)
         }
         if let start = timeline.start(scheduledIn: matchRange), isMeant(delayedStart: start) {
             return (start, .due)
         }
+        // A withdrawn start may match by its time with jitter or, failing that, without it.
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
         }

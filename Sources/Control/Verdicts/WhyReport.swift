@@ -90,6 +90,7 @@ package struct WhyReport: Equatable, Sendable {
         entries.append(VerdictView.Line(topic, reason))
     }
 
+    /// Fills `causes` from the verdict's `lines` and from the job's step in its chain.
     private mutating func collectCauses(from lines: ArraySlice<VerdictView.Line>, _ facts: WhyFacts)
     {
         let chain = facts.step?.reasons(under: facts.job.spec.flow) ?? []
@@ -116,7 +117,7 @@ package struct WhyReport: Equatable, Sendable {
         if facts.skip?.reason != .paused { causes += chain.filter { !causes.contains($0) } }
     }
 
-    /// Names the job that holds up the chain, and refers to it if this job has not run.
+    /// Names the job that holds up the chain; if this one has not run, suggests `rota why` for it.
     private mutating func explainObstacle(_ obstacle: ChainState.Obstacle, _ facts: WhyFacts) {
         add(.chain, obstacle.reason)
         chainObstacle = obstacle
@@ -208,6 +209,7 @@ package struct WhyReport: Equatable, Sendable {
         under topic: VerdictView.Line.Topic
     ) {
         func ranked(_ counts: [String: Int]) -> [(key: String, value: Int)] {
+            // The highest count comes first, and ties are in alphabetical order.
             counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
         }
         let (failed, retrying, shown) = (ranked(failures.failed), ranked(failures.retrying), 5)
@@ -222,7 +224,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         if others > 0 { add(.more, Reasons.why.timersWithOtherReasons(others)) }
         if failures.isPartial { add(.more, Reasons.why.timersPartlyCounted()) }
-        guard let label = failed.first?.key else { return }
+        guard let label = failed.first?.key else { return }  // `=` asks for an exact match.
         let command = "rota timer retry \(job) --reason \(("=" + label).shellQuoted)"
         remedies.append(.init(.look, command, Reasons.remedies.retryTimersFor()))
     }
@@ -276,8 +278,7 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Explains a scheduled time for which a job that runs after others has no run or skip.
     ///
-    /// Returns whether it has set the verdict; `false` if the job's chain does not explain the
-    /// time.
+    /// Returns whether it has set the verdict, which it does only if the chain explains the time.
     private mutating func explainDownstream(_ facts: WhyFacts) -> Bool {
         guard let first = facts.chainRoot else { return false }
         let isSinceCreation = facts.createdAt < facts.at && facts.at <= facts.now
@@ -367,8 +368,7 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Explains a time that the scheduler has passed but that has no record.
     ///
-    /// Usually the record was pruned. If it would still be retained, the time is reported as
-    /// missed.
+    /// Usually the record was pruned. If it would still be kept, the time is reported as missed.
     private mutating func explainPruned(_ facts: WhyFacts) {
         let keep = facts.job.spec.keep
         let prunedAt = facts.at + keep.age
@@ -434,7 +434,7 @@ package struct WhyReport: Equatable, Sendable {
         switch first.cause {
         // A later backfill does not change the original verdict, if that is known.
         case .backfill where facts.skip != nil: return
-        // It was given back too late to start again.
+        // The run was given back unstarted and its time was then skipped, so that verdict stands.
         case .schedule where facts.skip != nil && !first.hasBegun: return
         case .backfill, .catchUp: verdict = .late
         case .after, .shard: verdict = .ran
@@ -490,7 +490,7 @@ package struct WhyReport: Equatable, Sendable {
     /// Adds to `why` how many runs `skip` covers, and when they were due.
     private static func range(_ skip: SkipRange, _ why: Reason) -> Reason {
         guard skip.count != 1 else { return Reasons.skips.skippedOne(why, skip.through) }
-        let count = skip.count == 0 ? nil : skip.count
+        let count = skip.count == 0 ? nil : skip.count  // Zero means that the number is unknown.
         return Reasons.skips.skippedMany(why, count, skip.from, skip.through)
     }
 

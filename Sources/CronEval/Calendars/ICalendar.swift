@@ -51,8 +51,7 @@ package struct ICalendar: Equatable, Sendable {
         package static let events = 20_000
         /// The total days of all events, counting duplicates.
         package static let days = 100_000
-        /// The total months that recurrence rules may scan, not counting months excluded by
-        /// BYMONTH.
+        /// The total months that recurrence rules may scan, apart from those that BYMONTH excludes.
         package static let months = 500_000
         /// The nesting depth of components.
         package static let depth = 16

@@ -14,7 +14,7 @@ struct ICalendarDate {
 
     /// Reads `20260217`, `20260217T090000` or `20260217T090000Z`; anything else is `nil`.
     init?(_ text: some Collection<UInt8>) {
-        let bytes = Array(text)
+        let bytes = Array(text)  // Below, `| 0x20` makes a letter lowercase.
         guard bytes.count >= 8, let year = bytes[0..<4].decimal,
             let month = bytes[4..<6].decimal, let day = bytes[6..<8].decimal
         else { return nil }

@@ -130,8 +130,7 @@ struct ICalendarExpansion {
         )
     }
 
-    /// Classifies the event's recurrence; exceptions or multiple rules prevent the compact yearly
-    /// form.
+    /// Classifies the recurrence; exceptions or multiple rules prevent the compact yearly form.
     private func recurrence(
         of entry: ICalendarEntry,
         from start: Int64,
@@ -186,8 +185,7 @@ struct ICalendarExpansion {
         return max(days, 1)
     }
 
-    /// The start days of all occurrences before exceptions apply, or `nil` if a rule is
-    /// unsupported.
+    /// The start days of all occurrences before exceptions apply; `nil` if a rule is unsupported.
     private mutating func starts(
         of entry: ICalendarEntry,
         from start: Int64,
@@ -200,6 +198,7 @@ struct ICalendarExpansion {
         }
         budget.line = entry.line
         var starts: Set<Int64> = []
+        // DTSTART is an occurrence too, unless there are rules and each has an UNTIL before it.
         var endsBeforeStart = !entry.rules.isEmpty
         for property in entry.rules {
             switch try ICalendarRule.read(property) {

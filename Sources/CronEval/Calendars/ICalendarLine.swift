@@ -139,7 +139,7 @@ extension ICalendarProperty {
         for byte in rest[(try valueStart() + 1)...] {
             if isEscaped {
                 isEscaped = false
-                text.append(byte | 0x20 == UInt8(ascii: "n") ? 0x0A : byte)
+                text.append(byte | 0x20 == UInt8(ascii: "n") ? 0x0A : byte)  // `\n` or `\N`.
             } else if byte == UInt8(ascii: "\\") {
                 isEscaped = true
             } else if byte == separator {

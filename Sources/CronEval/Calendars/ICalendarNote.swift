@@ -34,7 +34,6 @@ extension ICalendarNote: CustomStringConvertible {
     package var description: String { "line \(line): \(message)" }
 }
 
-/// The notes on one file.
 struct ICalendarNotes {
     private var kept: [ICalendarNote] = []
     /// The number of notes dropped because the limit on notes was reached.

@@ -46,7 +46,6 @@ struct ICalendarReader {
     private var open: [(name: String, line: Int)] = []
     private var hasCalendar = false
     private var hasSummary = false
-    /// The event currently being read, if any.
     private var entry: ICalendarEntry?
 
     private(set) var entries: [ICalendarEntry] = []
@@ -93,6 +92,7 @@ struct ICalendarReader {
 
     private var isDirectlyInCalendar: Bool { open.count == 1 && open[0].name == Self.calendar }
 
+    /// Opens a component; an unknown one gets a note unless it is nested in another ignored one.
     private mutating func begin(_ name: String, in line: Line) throws(ICalendarError) {
         if open.isEmpty, name == Self.calendar {
             hasCalendar = true

@@ -112,7 +112,6 @@ private struct ICalendarRuleReader {
             .map(\.trimmed) ?? []
     }
 
-    /// Parses the value of COUNT or INTERVAL as a positive number.
     private func count(_ name: String, _ value: String) throws(ICalendarError) -> Int {
         guard value.utf8.count <= 9, let number = Int(value), number > 0 else {
             throw invalid(name, value, "Write a number from 1 to 999999999")

@@ -22,8 +22,7 @@ struct ICalendarPositions: Equatable, Sendable {
         for position in positions { insert(position) }
     }
 
-    /// Whether the set has the position that is `position` from the start and `fromEnd` from the
-    /// end.
+    /// Whether the set has the item that is `position` from the start and `fromEnd` from the end.
     func contains(_ position: Int, fromEnd: Int) -> Bool {
         !isEmpty && (hasBit(position) || hasBit(Self.half + fromEnd))
     }
@@ -76,7 +75,7 @@ struct ICalendarRule: Equatable, Sendable {
     func daysOfEveryYear(from start: Int64, length: Int64) -> CalendarDays? {
         let first = CivilDate(daysSinceEpoch: start)
         guard length < 365 else { return nil }
-        // Any explicit parts of the rule must only restate the event's own date.
+        // The rule must equal an endless yearly one that names only the event's own date.
         var named = Self(frequency: .yearly, weekStart: weekStart)
         named.months = 1 << UInt32(first.month)
         named.monthDays.insert(first.day)

@@ -50,7 +50,7 @@ struct ICalendarScan {
                 month = later
                 continue
             }
-            // Months that BYMONTH excludes are cheap to skip, so they do not use the budget.
+            // BYMONTH is a bit mask, in which 0 means all. Excluded months do not use the budget.
             if rule.months == 0 || rule.months >> UInt32(month.month) & 1 == 1 {
                 try budget.spendMonth()
                 try search(month)
@@ -61,7 +61,7 @@ struct ICalendarScan {
         return found
     }
 
-    /// The month in which the first period that can match begins.
+    /// The month in which the first period that can match begins; a week may begin 6 days earlier.
     private var firstMonth: Month {
         // A rule with COUNT must be scanned from its start, others from the first relevant day.
         let earliest =
@@ -112,7 +112,7 @@ struct ICalendarScan {
         switch rule.frequency {
         case .daily: return (day - startDay) % rule.interval == 0 ? day : nil
         case .weekly:
-            // 1969-12-28 was a Sunday.
+            // Adding 4 counts the days from 1969-12-28, which was a Sunday.
             let week = (day + 4 - Int64(rule.weekStart)).floorDivided(by: 7)
             let first = (startDay + 4 - Int64(rule.weekStart)).floorDivided(by: 7)
             return (week - first) % rule.interval == 0 ? week : nil
@@ -139,7 +139,7 @@ struct ICalendarScan {
         }
         let count = ICalendarExpansion.count(from: day, length: length)
         try budget.spend(days: count)
-        if count > 0 { found.append(day) }
+        if count > 0 { found.append(day) }  // `count` is its number of days within 1970 to 2199.
         if let left = remaining {
             remaining = left - 1
             isDone = left == 1
@@ -190,7 +190,7 @@ extension ICalendarScan {
         /// The 1-based day of the year on which the month begins.
         let firstDayOfYear: Int
         let length: Int
-        /// 0 for Sunday.
+        /// 0 for Sunday; day 0, 1970-01-01, was a Thursday (4).
         let firstWeekday: Int
         let yearLength: Int
 

@@ -48,7 +48,7 @@ extension FieldReader {
     }
 
     func unknownName(at range: Range<Int>) -> ScheduleError {
-        let first = bytes[range.lowerBound] & 0xDF
+        let first = bytes[range.lowerBound] & 0xDF  // The mask converts a letter to upper case.
         let isLast = field == .dayOfWeek && range.count == 1 && first == UInt8(ascii: "L")
         let reason =
             field == .month

@@ -106,7 +106,7 @@ struct FieldReader {
         // FRIL is the last Friday.
         let isLast =
             field == .dayOfWeek && word.count == 4
-            && bytes[position + 3] & 0xDF == UInt8(ascii: "L")
+            && bytes[position + 3] & 0xDF == UInt8(ascii: "L")  // The mask ignores the case.
         guard word.count == 3 || isLast,
             let value = field.value(
                 named: bytes[position],
@@ -152,7 +152,7 @@ struct FieldReader {
         let days = try accept("-") ? readNumber(within: 1...30) : 0
         let isNearest = accept(letter: "W")
         try endSpecial()
-        let bit: UInt32 = 1 << UInt32(31 - days)
+        let bit: UInt32 = 1 << UInt32(31 - days)  // `L` is bit 31, and `L-3` is bit 28.
         if isNearest {
             selection.special.nearestFromLast |= bit
         } else {
@@ -225,7 +225,7 @@ struct FieldReader {
         return true
     }
 
-    /// Moves past `letter`, in either case, if it is next.
+    /// Moves past the capital `letter` or its lowercase form (bit 0x20 set), if it is next.
     private mutating func accept(letter: Unicode.Scalar) -> Bool {
         accept(letter) || accept(Unicode.Scalar(UInt8(ascii: letter) | 0x20))
     }

@@ -43,7 +43,7 @@ package struct HashTerms: Equatable, Sendable {
         for term in terms {
             if last?.field != term.field {
                 var hash = seed
-                hash.add(0)
+                hash.add(0)  // This is the same input as in `Spread.hash(seed:field:)`.
                 hash.add(term.field.rawValue)
                 last = (term.field, hash.value)
             }

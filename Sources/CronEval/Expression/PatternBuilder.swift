@@ -21,7 +21,7 @@ struct FieldSelection {
 
 /// Collects the fields of an expression, from left to right.
 struct PatternBuilder {
-    private var seconds: UInt64 = 1
+    private var seconds: UInt64 = 1  // Second 0, for an expression without that field.
     private var minutes: UInt64 = 0
     private var hours: UInt32 = 0
     private var months: UInt32 = 0
@@ -76,6 +76,7 @@ struct PatternBuilder {
     private var special: Shared<SpecialDates>? {
         var special = dates.special
         special.years = years
+        // Keep only the weekdays that some weeks lack; `everyRow` copies seven bits to each week.
         special.weeks = weeks & ~(UInt64(everyWeek) * SpecialDates.everyRow)
         special.lastWeek = weekdays.special.lastWeek
         return special == SpecialDates() ? nil : Shared(special)

@@ -50,7 +50,7 @@ struct PlainFields {
     var pattern: FieldPattern {
         FieldPattern(
             times: TimePattern(
-                seconds: 1,
+                seconds: 1,  // Only bit 0 is set: second 0 of the minute.
                 minutes: minutes,
                 hours: UInt32(truncatingIfNeeded: hours)
             ),

@@ -100,6 +100,7 @@ struct PlainReader {
         return Field(
             values: values,
             isStarred: isStarred,
+            // Only the star and its terminator were read.
             isPlain: isStarred && position == start + 2
         )
     }
@@ -204,7 +205,7 @@ struct PlainReader {
 
     @inline(never)
     private static func loadWord(at position: Int, _ bytes: Span<UInt8>) -> UInt64 {
-        let start = min(position, bytes.count - 8)
+        let start = min(position, bytes.count - 8)  // Near the end, load earlier and shift.
         return word(at: start, in: bytes) >> UInt64((position - start) * 8)
     }
 

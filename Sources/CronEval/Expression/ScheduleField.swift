@@ -41,7 +41,7 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
     var isDay: Bool { self == .dayOfMonth || self == .dayOfWeek }
     var hasNames: Bool { self == .month || self == .dayOfWeek }
 
-    /// The value named by three letters in any case, or `nil`.
+    /// The value named by three letters in any case, or `nil`; `& 0xDF` makes a letter upper case.
     func value(named first: UInt8, _ second: UInt8, _ third: UInt8) -> Int? {
         guard first.isLetter, second.isLetter, third.isLetter else { return nil }
         let word =

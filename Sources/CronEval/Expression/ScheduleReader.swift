@@ -68,6 +68,7 @@ struct ScheduleReader {
         words.reserveCapacity(7)
         let start = position
         let cycleKeyword = IntervalKeyword.cycle.rawValue.utf8
+        // After five fields, the keyword `every` begins a suffix such as `every 2 weeks`.
         while position < end, words.count < 5 || !bytes[nextWord()].elementsEqual(cycleKeyword) {
             words.append(readWord())
         }

@@ -15,6 +15,7 @@ struct CivilMonth: Equatable {
     init(year: Int, month: Int) {
         self.year = year
         self.month = month
+        // Years begin in March here, so leap days come last; 1970-01-01 is day 719,468.
         let shiftedYear = month > 2 ? year : year - 1
         let marchMonth = month > 2 ? month - 3 : month + 9
         let century = shiftedYear / 100
@@ -30,7 +31,7 @@ struct CivilMonth: Equatable {
     /// - SeeAlso: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms".
     init(containing day: Int64) {
         let shifted = UInt32(truncatingIfNeeded: day + 719_468)
-        let era = shifted / 146_097
+        let era = shifted / 146_097  // An era is 400 years.
         let dayOfEra = shifted % 146_097
         let yearOfEra =
             (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365

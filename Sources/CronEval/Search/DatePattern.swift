@@ -24,7 +24,7 @@ struct DatePattern: Equatable, Sendable {
 
     /// Whether no date at all is selected.
     ///
-    /// Without a year field, checking 41 years suffices: every date falls on every weekday in them.
+    /// Without a year field, 2000 to 2040 suffice: every date falls on every weekday in them.
     var isEmpty: Bool {
         let years = years
         var year = years == .all ? 1999 : 1969
@@ -51,7 +51,7 @@ struct DatePattern: Equatable, Sendable {
     var skipsMonths: Bool {
         let special = special?.value ?? SpecialDates()
         guard days.needsBoth, special.fromLast | special.nearestFromLast == 0 else { return false }
-        let first = (days.days | special.nearest).trailingZeroBitCount
+        let first = (days.days | special.nearest).trailingZeroBitCount  // The earliest date.
         return first > 28
             && (1...12).contains { month in
                 (months >> UInt32(month)) & 1 == 1 && first > CivilMonth.shortestLength(of: month)

@@ -8,7 +8,6 @@ protocol DateSource: Sendable {
     /// The last selected day that is not after `day`, or `nil` if there is none since 1969.
     func last(atOrBefore day: Int64) -> Int64?
 
-    /// How many days of `days` are selected.
     func count(in days: Range<Int64>) -> Int
 }
 

@@ -40,8 +40,7 @@ struct DayCycle: Equatable, Sendable {
 extension FieldPattern {
     var cycle: DayCycle? { dates.special?.value.cycle }
 
-    /// Returns the pattern with `cycle` applied, starting at the first selected day on or after
-    /// `day`.
+    /// Returns the pattern with `cycle` applied, from the first selected day on or after `day`.
     func repeating(_ cycle: DayCycle, from day: Int64) -> Self {
         func selected(under cycle: DayCycle?) -> DatePattern {
             let special = modified(dates.special?.value ?? SpecialDates()) { $0.cycle = cycle }

@@ -23,6 +23,7 @@ struct DayPattern: Equatable, Sendable {
     /// `special` holds the items with `L`, `W` or `#`, and any suffix such as `every 2 weeks`.
     func mask(in month: CivilMonth, with special: Shared<SpecialDates>? = nil) -> UInt32 {
         let first = month.firstWeekday
+        // Bits 1 to `month.length` are set.
         let existing = UInt32(truncatingIfNeeded: 2 << UInt64(month.length)) &- 2
         var byDate = days
         // Rotate so that bit 0 is the month's first weekday, then repeat that for five weeks.

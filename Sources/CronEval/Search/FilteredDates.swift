@@ -17,6 +17,7 @@ extension FilteredDates: DateSource {
             return firstCommon(atOrAfter: day)
         case .next:
             guard let allowedDay = allowed.first(atOrAfter: day) else { return nil }
+            // `edge` is the earliest day that fires on `allowedDay` if the pattern selects it.
             let edge = allowed.last(atOrBefore: allowedDay - 1).map { $0 + 1 } ?? DayBounds.first
             return pattern.first(atOrAfter: edge).flatMap {
                 allowed.first(atOrAfter: max($0, allowedDay))
@@ -39,6 +40,7 @@ extension FilteredDates: DateSource {
             }
         case .previous:
             guard let allowedDay = allowed.last(atOrBefore: day) else { return nil }
+            // `edge` is the latest day that fires on `allowedDay` if the pattern selects it.
             let edge = allowed.first(atOrAfter: allowedDay + 1).map { $0 - 1 } ?? DayBounds.last
             return pattern.last(atOrBefore: edge).flatMap {
                 allowed.last(atOrBefore: min($0, allowedDay))
@@ -77,7 +79,7 @@ extension FilteredDates: DateSource {
             month = previous
             mask = common(month)
         }
-        return month.firstDay + Int64(31 - mask.leadingZeroBitCount - 1)
+        return month.firstDay + Int64(31 - mask.leadingZeroBitCount - 1)  // The highest set bit.
     }
 
     /// The days of `month` that the pattern selects and the calendar allows, at bits 1 to 31.

@@ -10,7 +10,7 @@ struct FilteredGrid: Equatable, Sendable {
         var start = instant
         while let fire = grid.first(after: start) {
             guard let firstAllowed = firstAllowed(atOrAfter: fire.unixSeconds) else { return nil }
-            guard firstAllowed > fire.unixSeconds else { return fire }
+            guard firstAllowed > fire.unixSeconds else { return fire }  // Its date is allowed.
             start = Instant(unixMilliseconds: firstAllowed * 1_000 - 1)
         }
         return nil
@@ -20,7 +20,7 @@ struct FilteredGrid: Equatable, Sendable {
         var start = instant
         while let fire = grid.last(before: start) {
             guard let lastAllowed = lastAllowed(atOrBefore: fire.unixSeconds) else { return nil }
-            guard lastAllowed < fire.unixSeconds else { return fire }
+            guard lastAllowed < fire.unixSeconds else { return fire }  // Its date is allowed.
             start = Instant(unixSeconds: lastAllowed + 1)
         }
         return nil

@@ -10,8 +10,7 @@ extension WallTimes {
     /// Stands for "no match": later than any real time, yet safe to add an offset to.
     private static var none: Int64 { .max / 4 }
 
-    /// The first fire time at or after the second `time`, which must be between 0 and the year
-    /// 2200.
+    /// The first fire at or after the second `time`, which must be between 0 and the year 2200.
     ///
     /// - Returns: `nil` if there is none until the end of 2199.
     func firstFire(atOrAfter time: Int64, by clock: WallClock) -> Int64? {
@@ -37,6 +36,7 @@ extension WallTimes {
                 echo = firstEcho(atOrAfter: segment.start, in: segment)
             }
             let resumed = clock.start(of: segment) + segment.offset
+            // Search again if wall time resumes before the last search's start or past its match.
             if resumed < low || resumed > match {
                 low = resumed
                 match = first(atOrAfter: low) ?? Self.none
@@ -63,6 +63,7 @@ extension WallTimes {
             }
             guard segment.end > 0, index > 0 else { return nil }
             let previous = segments[index - 1]
+            // Look for an echo unless the last match lies before the gap.
             if clock.catchesUp(segment), isDirect || match >= segment.start + previous.offset {
                 if let echo = lastEcho(atOrBefore: time, in: segment) {
                     let latest = isDirect ? max(echo, direct) : echo
@@ -121,7 +122,7 @@ extension WallTimes {
             let time = segment.start + Int64(echoes.trailingZeroBitCount)
             let wall = time + segment.offset
             if seconds.contains(time), first(atOrAfter: wall) != wall { count += 1 }
-            echoes &= echoes - 1
+            echoes &= echoes - 1  // This clears the lowest set bit.
         }
         return count
     }

@@ -20,7 +20,7 @@ struct Grid: Equatable, Sendable {
 
     func first(after instant: Instant) -> Instant? {
         guard instant.unixMilliseconds < Self.last else { return nil }
-        let time = max(instant.unixMilliseconds, -1)
+        let time = max(instant.unixMilliseconds, -1)  // No fire time is before 1970.
         let next = time + period - (time - phase).floorRemainder(dividingBy: period)
         return next <= Self.last ? Instant(unixMilliseconds: next) : nil
     }

@@ -20,8 +20,7 @@ struct SpecialDates: Equatable, Sendable {
     static var everyRow: UInt64 { 1 | 1 << 7 | 1 << 14 | 1 << 21 | 1 << 28 }
     private static var allWeeks: UInt64 { 0x7F * everyRow }
 
-    /// The selected dates, at bits 1 to 31, of a month of `length` days beginning on weekday
-    /// `first`.
+    /// The selected dates (bits 1 to 31) of a month of `length` days beginning on weekday `first`.
     ///
     /// Bits below 1 and above `length` stand for days that the month does not have.
     func dates(first: Int, length: Int) -> UInt32 {
@@ -38,14 +37,13 @@ struct SpecialDates: Equatable, Sendable {
     /// The day of the same month from Monday to Friday that is nearest to `day`.
     private static func nearestWeekday(to day: Int, first: Int, length: Int) -> Int {
         switch (first + day - 1) % 7 {
-        case 6: day == 1 ? 3 : day - 1
-        case 0: day == length ? day - 2 : day + 1
+        case 6: day == 1 ? 3 : day - 1  // Saturday moves to Friday, but the 1st to Monday.
+        case 0: day == length ? day - 2 : day + 1  // Sunday moves to Monday, if it exists.
         default: day
         }
     }
 
-    /// The days that the day-of-week field selects in a month of `length` days beginning on
-    /// `first`.
+    /// The days that the day-of-week field selects; `first` and `length` are as for `dates`.
     func weekdays(first: Int, length: Int) -> UInt32 {
         // Rotate each row so that its bit 0 is the weekday on which the month begins.
         let shift = UInt64(first)

@@ -1,6 +1,7 @@
 /// The second, minute and hour fields: a set of times of day, the same on every day.
 ///
-/// Times are wall-clock seconds from midnight, 0 to 86,399. Each mask selects something.
+/// Times are wall-clock seconds from midnight, 0 to 86,399. Bit n of a mask selects the value n,
+/// and no mask is empty. So `first % 3_600` is the first selected time within any selected hour.
 struct TimePattern: Equatable, Sendable {
     let seconds: UInt64
     let minutes: UInt64

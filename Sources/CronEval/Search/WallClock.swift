@@ -10,8 +10,7 @@ struct WallClock: Equatable, Sendable {
     /// Which occurrence of a repeated wall time fires.
     let overlap: ClockChangePolicy.Overlap
 
-    /// Whether the schedule follows the real clock: skipped times never fire, repeated ones fire
-    /// twice.
+    /// Whether the schedule follows the real clock: skipped times never fire, repeated ones twice.
     var followsChanges: Bool { !firesAfterGap && overlap == .both }
 
     init(_ zone: TimeZoneRules, _ policy: ClockChangePolicy, for timing: Timing) {

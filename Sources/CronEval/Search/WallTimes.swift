@@ -30,6 +30,7 @@ struct WallTimes<Dates: DateSource>: Sendable {
         guard !walls.isEmpty else { return 0 }
         let (first, start) = Self.split(walls.lowerBound)
         let (last, end) = Self.split(walls.upperBound)
+        // Count whole days, then correct for the partial first and last days.
         var count = dates.count(in: first..<last) * times.count
         if dates.first(atOrAfter: first) == first { count -= times.count(before: start) }
         if dates.first(atOrAfter: last) == last { count += times.count(before: end) }

@@ -71,7 +71,7 @@ struct PatternDescription {
     }
 
     private var days: DayPattern { pattern.dates.days }
-    /// The expression's items with `L`, `W` or `#`.
+    /// The items with `L`, `W` or `#`; masks that count backwards have the last day at bit 31.
     private var special: SpecialDates { pattern.dates.special?.value ?? SpecialDates() }
 
     /// The description of the selected days, or `nil` if every day is selected.
@@ -118,7 +118,7 @@ struct PatternDescription {
     private var weekdays: String {
         var parts = runs(Self.setBits(UInt64(days.weekdays))) { phrases.weekdays[$0] }
         let weekMasks = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
-        let isPlain = special.weeks == 0 && special.lastWeek == 0
+        let isPlain = special.weeks == 0 && special.lastWeek == 0  // No `#` or `L` item.
         for (weekMask, ordinal) in zip(weekMasks, phrases.ordinals) {
             parts += Self.setBits(weekMask).map {
                 phrases.ordinalWeekday.filled(ordinal, phrases.weekdays[$0])

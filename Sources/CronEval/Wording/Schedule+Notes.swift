@@ -33,7 +33,7 @@ extension Schedule {
     private func likelyMistakes(of pattern: FieldPattern) -> [Reason] {
         let (texts, times, days) = (Reasons.schedules, pattern.times, pattern.dates.days)
         var found: [Reason] = []
-        let hasMinuteRange = times.minutes & (times.minutes << 1) != 0
+        let hasMinuteRange = times.minutes & (times.minutes << 1) != 0  // Adjacent bits are set.
         let hasHourRange = times.hours & (times.hours << 1) != 0
         // A range of hours, as in `* 9-17`, is usually intentional.
         let seemsIntended =
@@ -49,6 +49,7 @@ extension Schedule {
 
     /// Warnings for steps that fire unevenly by restarting each minute, hour, day, month or year.
     private var unevenSteps: [Reason] {
+        // The fields follow any `TZ=…` and end at `every`; five of them have no seconds.
         let texts = text.split(whereSeparator: \.isWhitespace).drop { $0.contains("=") }.prefix {
             $0 != "every"
         }

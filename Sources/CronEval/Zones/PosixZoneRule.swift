@@ -87,7 +87,6 @@ struct PosixZoneRule: Sendable {
         return changes
     }
 
-    /// Reads the parts of a TZ string.
     private struct Scanner {
         var rest: ArraySlice<UInt8>
 

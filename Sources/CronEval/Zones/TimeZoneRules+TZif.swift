@@ -68,7 +68,7 @@ private struct ZoneFile {
             throw position == 0 ? .notTZif : .truncated
         }
         let version = bytes[position + 4]
-        countsStart = position + 20
+        countsStart = position + 20  // They follow "TZif", the version and 15 unused bytes.
         position += Self.headerBytes
         return version
     }
@@ -97,6 +97,7 @@ private struct ZoneFile {
             throw .outOfBounds
         }
 
+        // The times come first, then a type index for each, then the types of 6 bytes each.
         let typesStart = start + count(.times) * (timeSize + 1)
         let offsets = (0..<count(.types)).map { signedNumber(at: typesStart + 6 * $0, size: 4) }
         guard offsets.allSatisfy(Self.offsets.contains) else { throw .outOfBounds }

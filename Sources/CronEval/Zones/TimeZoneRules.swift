@@ -141,6 +141,7 @@ package struct TimeZoneRules: Sendable {
     func second(ofWall wall: Int64) -> Int64 {
         guard let table else { return wall }
         let segments = table.segments
+        // Two days exceed any offset, so the search starts at or before the right segment.
         var position = segmentIndex(at: wall - 2 * 86_400)
         while position < segments.count - 1 {
             let (segment, next) = (segments[position], segments[position + 1])
@@ -164,7 +165,6 @@ extension TimeZoneRules: Equatable {
     }
 }
 
-/// One change of a zone's offset.
 package struct ZoneChange: Equatable, Sendable {
     package let instant: Instant
     /// Seconds east of Greenwich before and from ``instant``.

@@ -14,7 +14,7 @@ extension ZoneCatalog {
     /// zone is unknown. If a clock change skips that time, the result is the end of the gap.
     package func firstInstant(showing civil: Instant, in zone: String) -> Instant {
         guard let rules = rules(named: zone) else { return civil }
-        // No zone is a full day from UTC; the one that skipped a day crossed the date line.
+        // Try each period between clock changes, starting two days early; no offset reaches a day.
         var start = civil + .seconds(-2 * 86_400)
         while true {
             let offset = Duration.seconds(rules.offsetInSeconds(at: start))

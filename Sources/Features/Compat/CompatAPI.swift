@@ -36,8 +36,7 @@ package struct CompatAPI: Sendable {
         (self.member, endpoints) = (member, all.filter { settings.compat.contains($0.key) })
     }
 
-    /// Handles `request`, or returns `nil` if it is not for a compatibility endpoint, enabled or
-    /// not.
+    /// Handles `request`; `nil` if it is not for a compatibility endpoint, enabled or not.
     package func respond(_ request: HTTPRequest, _ open: OpenResponse) async -> HTTPResponse? {
         guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
             return nil
@@ -52,6 +51,7 @@ package struct CompatAPI: Sendable {
         guard let endpoint = endpoints[name] else {
             return Problems.compat.endpointOff(member.name, name.rawValue).response
         }
+        // A client may put its token into the URL, right after the endpoint's name.
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
         let rest = path.map(PercentCoding.decode)
         let call = CompatCall(request: request, open: open, path: rest, key: key)

@@ -26,6 +26,7 @@ extension HTTPRequest {
                 }
         }
         let delimiter = Array("\r\n--\(boundary)".utf8)
+        // The first boundary has no CRLF before it, so one is added to make it match `delimiter`.
         let parts: [ArraySlice<UInt8>] = ([0x0D, 0x0A] + body).split(separator: delimiter)
         return query
             + parts.compactMap { part in

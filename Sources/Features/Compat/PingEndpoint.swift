@@ -102,7 +102,7 @@ struct PingEndpoint: Endpoint {
 
     /// Authenticates the call and finds its ping job, creating a missing one if `create=1` is set.
     private func job(slug written: String, _ call: CompatCall) async throws -> Target {
-        // Unlike a job's name, a slug may begin with `_` or `-`.
+        // Unlike a job's name, a slug may begin with `_` or `-`, so it is checked after an `a`.
         let beginsWithSign = "_-".contains(written.prefix(1))
         let isSlugOnly = beginsWithSign && ObjectKey.isValid(name: "a" + written)
         guard isSlugOnly || ObjectKey.isValid(name: written) else { throw Self.malformed }

@@ -97,7 +97,7 @@ final class XcronEndpoint: Endpoint {
         }
         // xcron's manual and its code disagree on which type is which, so the format decides.
         var schedule = body["format"]?.scalar ?? ""
-        let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
+        let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil  // Unix time.
         if let due {
             guard due >= SystemClock.wall.unixSeconds else {
                 throw Self.badRequest(.timePast, Problems.compat.xcronTimePast(schedule))

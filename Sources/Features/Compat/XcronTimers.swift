@@ -61,8 +61,7 @@ struct XcronTimers {
         request.at = Instant(unixSeconds: due)
         request.payload = task.body
         request.parameters = ["created": .of(Int(now.unixSeconds)), "kind": task.type]
-        // Check before creating the shared job, so that a task that does not fit leaves none
-        // behind.
+        // Check first, so that a task that does not fit leaves no shared job behind.
         guard caller.may(.editJob), request.fitsTimer(ofJob: Self.spec(for: task), at: now) else {
             return nil
         }

@@ -170,13 +170,13 @@ struct ParsedCommand {
         return base
     }
 
-    /// The words after a wrapper's options and their values.
+    /// Skips a wrapper's options and operands: a number, `flock`'s file or `su`'s user name.
     private static func afterOptions(
         _ words: ArraySlice<String>,
         of wrapper: String
     ) -> ArraySlice<String> {
         var rest = words
-        var paths = wrapper == "flock" ? 1 : 0
+        var paths = wrapper == "flock" ? 1 : 0  // The lock file precedes the command.
         let optionsWithValue: Set =
             switch wrapper {
             case "sudo", "su", "runuser": ["-u", "-g", "-s"]

@@ -6,7 +6,6 @@ package import Vocabulary
 ///
 /// - SeeAlso: crontab(5) of Debian's cron 3.0pl1; cronie's for `CRON_TZ` and `RANDOM_DELAY`.
 package struct CrontabFile: Equatable, Sendable {
-    /// How the lines are laid out.
     package enum Layout: Equatable, Sendable {
         /// A per-user crontab, as `crontab -l` prints it.
         case user
@@ -32,8 +31,7 @@ package struct CrontabFile: Equatable, Sendable {
     /// All lines except comments and blank lines.
     package let lines: [Line]
 
-    /// Parses a whole file, however it was saved; a line that is not valid text is refused on its
-    /// own.
+    /// Parses a whole file, however it was saved; invalid text refuses only the line it is on.
     ///
     /// Parsing stops before the first line that `isAccepted` rejects.
     ///
@@ -120,7 +118,7 @@ struct CrontabComments {
 
     private var lines: [String] = []
 
-    /// The last few comment lines, joined into one string.
+    /// The last few comment lines, joined; if too long, they are cut assuming 4 bytes a character.
     var description: String {
         let text = lines.suffix(Self.limit).joined(separator: " ")
         guard text.utf8.count > JobSpec.Limits.descriptionBytes else { return text }
@@ -141,7 +139,7 @@ struct CrontabComments {
     private static func isSentence(_ text: String) -> Bool {
         guard let first = text.first, first.isLetter || first.isNumber else { return false }
         var rest = text[...]
-        let words = (0..<5).map { _ in rest.takeWord() }
+        let words = (0..<5).map { _ in rest.takeWord() }  // An entry starts with five time fields.
         if words.allSatisfy({ CrontabTokens.isField($0) }) { return false }
         if CrontabSettings.assignment(text[...]) != nil { return false }
         // `m h dom mon dow command`, which Debian writes above the first line.

@@ -5,7 +5,6 @@ internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// The options of a crontab import.
 package struct CrontabOptions: Equatable, Sendable {
     /// The time zone for lines without a preceding `CRON_TZ`; `nil` means UTC.
     package var zone: String?
@@ -137,8 +136,7 @@ package struct CrontabPlan: Sendable {
         return .job(name: "", summary: summary, notes: notes)
     }
 
-    /// Describes a schedule with `H`, whose times are unknown until the job exists; `nil` for
-    /// others.
+    /// Describes a schedule with `H`, whose times are unknown until the job exists; else `nil`.
     private static func summary(of text: String) -> String? {
         let names = ["minute", "hour", "day of the month", "month", "day of the week"]
         let own = zip(names, text.split(separator: " ")).filter { $0.1.contains("H") }.map(\.0)
@@ -157,6 +155,7 @@ package struct CrontabPlan: Sendable {
         let (specs, owned) = (earlier.specs, options.ownedFields)
         for index in jobs.indices {
             guard let present = specs[jobs[index].name] else { continue }
+            // Omit `leftovers`, so that the job keeps its present setting.
             let imported = jobs[index].spec.patched(by: ["shell": ["leftovers": .null]])
             jobs[index].spec = owned.merge(imported, into: present)
         }

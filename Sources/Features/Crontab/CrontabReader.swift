@@ -4,8 +4,7 @@ internal import Vocabulary
 ///
 /// It refuses lines that seem to have another layout, such as an unexpected user or seconds field.
 struct CrontabReader {
-    /// Common user names, recognized even in another machine's crontab, and taken not to be
-    /// programs.
+    /// Common user names, recognized even in another machine's crontab, and not taken for programs.
     private static let systemUsers: Set = [
         "root", "www-data", "nobody", "postgres", "apache", "nginx", "daemon",
     ]
@@ -34,6 +33,7 @@ struct CrontabReader {
             if let (name, value) = CrontabSettings.assignment(line) {
                 let note = try settings.set(name, to: value)
                 refusedVariables.remove(name)
+                // A variable missing from the environment became a setting; LOGNAME is ignored.
                 if settings.environment[name] == nil, name != "LOGNAME" {
                     settingVariables[name] = value
                 }
@@ -143,6 +143,7 @@ struct CrontabReader {
         try checkFields(word, schedule, remainder)
         guard layout == .user, isUser(String(word)) else { return }
         let isProgram = Self.programFolders.contains { host.isFile("\($0)/\(word)") }
+        // A user's name is accepted if a program has the same name and no absolute path follows.
         guard !isProgram || remainder.first == "/" else { return }
         throw CrontabError(
             "\(word.quoted) looks like a user: pass --user-field if the lines have a user field"

@@ -119,7 +119,6 @@ struct CrontabFields {
     private var nonstandard: [Substring] = []
     private var isRandom = false
 
-    /// - Parameter words: The five fields.
     init(_ words: [Substring]) {
         let texts = zip(words, Self.fields).enumerated().map { index, pair in
             pair.0.split(separator: ",", omittingEmptySubsequences: false).map { element in
@@ -184,6 +183,7 @@ struct CrontabFields {
         let hasDays =
             isEitherDay ? !empty.isSuperset(of: dayFields) : empty.isDisjoint(with: dayFields)
         let list = backward.sorted { $0.key < $1.key }.flatMap(\.value).joined(separator: ", ")
+        // The line never ran if its minute, hour or month field was empty, or no day matched.
         if !empty.isSubset(of: dayFields) || !hasDays {
             notes.append(
                 """

@@ -27,8 +27,7 @@ enum CrontabTokens {
         !text.isEmpty && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     }
 
-    /// The first character of `text` that looks like a blank but is not a separator, and its column
-    /// in the whole line.
+    /// The first character that looks like a blank but is no separator, and its column in the line.
     static func lookalikeSpace(in text: Substring) -> (code: String, column: Int)? {
         let scalars = text.unicodeScalars
         guard let index = scalars.firstIndex(where: \.isLookalikeSpace) else { return nil }

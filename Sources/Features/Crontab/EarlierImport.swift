@@ -76,6 +76,7 @@ package struct EarlierImport {
             { $0 }, { CommandNaming.Line(command: $0.command, schedule: "") },
         ]
         for key in keys {
+            // The indices are reversed, so that `popLast` takes equal jobs in name order.
             var candidates = Dictionary(grouping: jobs.indices.reversed()) { key(jobs[$0].line) }
             for (index, line) in lines.enumerated() where jobIndexByLine[index] == nil {
                 for own in Self.identities(of: line) {
@@ -132,6 +133,6 @@ package struct EarlierImport {
     }
 
     private static func identity(_ command: String, _ input: String?) -> String {
-        input.map { "\(command)%\($0)" } ?? command
+        input.map { "\(command)%\($0)" } ?? command  // A crontab puts `%` before the input.
     }
 }

@@ -13,6 +13,7 @@ struct OutputRedirection {
 
     /// Returns `nil` if there is none, or the file is probably the result, as in `> dump.sql`.
     init?(in text: String) {
+        // The groups are `&` or `1`, the arrow, the file, and a redirection of standard error.
         let pattern =
             #/
             (?: \s+ (&|1)? | \b ) (>>?) \s*

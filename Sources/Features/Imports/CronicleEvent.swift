@@ -212,8 +212,7 @@ enum CronicleEvent {
         )
     }
 
-    /// Converts `timing` to cron; an omitted list matches all, and days and weekdays must both
-    /// match.
+    /// Converts `timing` to cron; an omitted list matches every value.
     private static func schedule(_ timing: Value) throws(Untranslatable) -> Value {
         guard timing != false else { return .null }
         guard timing.object != nil else { throw Untranslatable(timing, write: "a mapping") }
@@ -222,7 +221,8 @@ enum CronicleEvent {
             return list.isEmpty ? "*" : list
         }
         let (days, weekdays, years) = (fields[2], fields[4], fields[5])
-        if days != "*", weekdays != "*" { fields[4] = "+" + weekdays }
+        if days != "*", weekdays != "*" { fields[4] = "+" + weekdays }  // With +, both must match.
+        // An expression with years also needs a leading field for the seconds.
         return .string((years == "*" ? fields.dropLast() : ["0"] + fields).joined(separator: " "))
     }
 
@@ -235,6 +235,7 @@ enum CronicleEvent {
         let program = first.split(separator: " ").map(String.init)
         draft.markMapped("params.script", to: "shell")
         let isShell = shells.contains(program.last?.split(separator: "/").last ?? "")
+        // A shell gets the script as an argument; any other interpreter reads it as its input.
         if program.count == 1, isShell {
             draft.set("shell", ["command": .string(script), "shell": .string(program[0])])
         } else if isShell {

@@ -37,7 +37,7 @@ extension DkronJob {
     /// Dkron's format is less expressive than Rota's, so a client that reads a job and writes it
     /// back would otherwise lose settings.
     package static func spec(_ sent: ImportedJob, over present: Value) -> Value {
-        let shown = translate(document(sent.title, present)).spec
+        let shown = translate(document(sent.title, present)).spec  // What the client has read.
         var fields = sent.spec.object ?? [:]
         let labels =
             sent.spec.texts("labels") + present.texts("labels").filter { !$0.contains("=") }

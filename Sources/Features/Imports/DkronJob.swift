@@ -21,8 +21,7 @@ package enum DkronJob {
     ]
     private static let config = "executor_config."
 
-    /// Translates a Dkron job, naming it the same in imports and the API so that clients can find
-    /// it.
+    /// Translates a Dkron job, with the same name in imports and the API so that clients find it.
     package static func translate(_ document: Value) -> ImportedJob {
         let source = document.withLowercaseNames
         let title = source.text("name")
@@ -89,6 +88,7 @@ package enum DkronJob {
         }
         let schedule = draft.job.spec["schedule"]?.string
         for (path, target) in [("starts_at", SpecPath.firstDay), ("expires_at", SpecPath.lastDay)] {
+            // The year 1 is Go's zero time, which means that no date is set.
             if draft[path]?.string?.hasPrefix("0001-") == true {
                 draft.markMapped(path, to: target)
             } else if schedule == nil {
@@ -127,6 +127,7 @@ package enum DkronJob {
             let how = "without tags it ran on every node, and now runs on one"
             return draft.markChanged("tags", .nodes, how)
         }
+        // The smallest count after a colon, among all tags, is the number of nodes.
         switch tags.values.compactMap({ $0.dropFirst().first.flatMap { Int($0) } }).min() {
         case nil: draft.set("shards", "nodes")
         case 1?: break
@@ -173,6 +174,7 @@ package enum DkronJob {
         let userAndGroup = draft[config + "su"]?.scalar ?? ""
         let names = userAndGroup.split(separator: ":", omittingEmptySubsequences: false)
         draft.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
+        // `su` is `USER` or `USER:GROUP`; a group with the name of the user is not reported.
         if Set(names).count > 1 {
             let how = "the group is ignored; the user's own groups apply"
             draft.markChanged(config + "su", .user, how)

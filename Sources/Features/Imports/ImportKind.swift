@@ -14,7 +14,6 @@ package enum ImportKind: String, CaseIterable, Sendable {
         case pod(cluster: String)
     }
 
-    /// The user's options for an import.
     package struct Options: Sendable {
         /// A prefix for every job name.
         package var prefix = ""
@@ -42,7 +41,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
     /// The label added to every job imported from this scheduler.
     var label: String { "imported-from-\(rawValue)" }
 
-    /// The fields that this scheduler can express.
+    /// The fields that this scheduler can express, by parent path; `""` is the spec itself.
     var ownedFields: OwnedFields {
         let fields: [String: String] =
             switch self {

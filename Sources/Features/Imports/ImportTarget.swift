@@ -41,7 +41,7 @@ package struct ImportTarget {
                 "job/\(other) already has this XXL-JOB id; use another tenant"
             )
         }
-        // An existing job that lacks the field does not acquire the default.
+        // Report each inherited default; an existing job that lacks the field does not acquire it.
         for name in Set(defaults.keys).subtracting(job.dropped)
         where job.spec[name] == nil && (present == nil || present?.spec[name] != nil) {
             job.fields["tenant." + name] = .changed(

@@ -19,7 +19,7 @@ extension ImportedJob {
             drop(unused, because: reason)
         } catch {
             for fieldError in error.errors {
-                let steps = fieldError.pointer.split(separator: "/").dropFirst(2)
+                let steps = fieldError.pointer.split(separator: "/").dropFirst(2)  // Drop `#/spec`.
                 refuse(sourceOf: steps.joined(separator: "."), fieldError.detail)
             }
         }
@@ -34,8 +34,7 @@ extension ImportedJob {
         }
     }
 
-    /// Removes schedules that never fire, such as 30 February, which people use to mean "manual
-    /// only".
+    /// Removes schedules that never fire, such as 30 February, which is used to mean "manual only".
     mutating func dropSchedulesNeverDue() {
         let all = spec.texts("schedule")
         let due = all.filter { text in
@@ -68,6 +67,7 @@ extension ImportedJob {
     /// Refuses the source field of `target`, or `target` itself if it has no single source.
     private mutating func refuse(sourceOf target: String, _ reason: String) {
         let steps = target.split(separator: ".")
+        // Find the fields imported as `target`, or else as its nearest parent that has any.
         let sources =
             steps.indices.reversed().map { last in
                 fields.filter { $1 == .imported(steps[...last].joined(separator: ".")) }.keys

@@ -62,7 +62,7 @@ package struct ImportedJob: Equatable, Sendable {
         Difference.allCases.filter(Set(differences).subtracting(accepted).contains)
     }
 
-    /// The sorted paths of the settings that are not applied as written.
+    /// The sorted paths of the settings not applied as written; runtime state is not a setting.
     package var ignoredFields: [String] {
         fields.filter { _, outcome in
             if case .imported = outcome { false } else { outcome != .ignored(Translation.state) }
@@ -114,6 +114,7 @@ extension [ImportedJob] {
         var children = Dictionary(grouping: indices) { index in
             self[index].parent.flatMap { names.contains($0) ? $0 : nil }
         }
+        // Breadth-first from the `nil` group, the jobs that have no parent in this list.
         var order = children.removeValue(forKey: nil) ?? []
         var next = 0
         while next < order.count {

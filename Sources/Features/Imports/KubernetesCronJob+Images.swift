@@ -49,7 +49,7 @@ extension KubernetesCronJob {
         }
         let main = draft.job.spec.text(at: "pod.container").map { "container \($0.sanitized)" }
         draft.markLost(
-            [pod + "containers.1"],
+            [pod + "containers.1"],  // The Pod has a second container.
             .outcome,
             """
             the run ends when the \(main ?? "first container") exits; set pod.container to choose \
@@ -57,6 +57,7 @@ extension KubernetesCronJob {
             """
         )
         readDisruptionPolicy(&draft)
+        // A Pod refers to one of its labels as `metadata.labels['NAME']`.
         let jobLabelEndings = ["job-name']", "controller-uid']", "job-completion-index']"]
         if draft.job.spec.allStrings.contains(where: {
             jobLabelEndings.contains(where: $0.hasSuffix)
@@ -118,7 +119,7 @@ extension KubernetesCronJob {
             .image,
             "volumes are not imported; set container.mounts"
         )
-        // This overrides the difference recorded for a job that loses its image.
+        // Clear the difference recorded for a job that loses its image; `markLost` would keep it.
         draft.markMapped(container + "resources", to: "container")
         draft.markLost(
             [container + "resources"],

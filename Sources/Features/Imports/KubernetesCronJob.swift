@@ -89,6 +89,7 @@ enum KubernetesCronJob {
         return draft.finished()
     }
 
+    /// Translates the Job's retries (6 by default in Kubernetes), deadline and completions.
     private static func readJob(_ draft: inout Translation) {
         if draft[job + "backoffLimit"] == nil { draft.set("retries.limit", 6) }
         draft.map(retries: job + "backoffLimit")

@@ -6,8 +6,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Container, `args` and `env`.
 struct KubernetesExpansion {
-    /// The limit on all substituted bytes, since values that double each other would exhaust
-    /// memory.
+    /// The limit on all substituted bytes; values that double each other would exhaust memory.
     private static let byteLimit = 1 << 20
     private static let dollar = UInt8(ascii: "$")
 
@@ -24,6 +23,7 @@ struct KubernetesExpansion {
     /// Returns `value` with its references expanded; check ``refusal`` before using the result.
     mutating func text(of value: Value?) -> String {
         var rest = Array((value?.scalar ?? "").utf8)[...]
+        // A `$(` after the last `)` is never closed, and so is ordinary text.
         let lastClosing = rest.lastIndex(of: UInt8(ascii: ")")) ?? 0
         var filled: [UInt8] = []
         while refusal == nil, let byte = rest.popFirst() {

@@ -130,7 +130,7 @@ struct Translation {
     /// Records a difference at `path`, even if the field is absent; never overwrites a refusal.
     mutating func markChanged(_ path: String, _ kind: Difference, _ how: String) {
         if case .refused = job.fields[path] { return }
-        // Each kind of difference is accepted separately, so one must not hide another.
+        // Each kind of difference is accepted separately, so an earlier one moves to its own key.
         if case .changed(let former, _) = job.fields[path], ![kind, .unknown].contains(former) {
             job.fields["\(path) (\(former.rawValue))"] = job.fields[path]
         }
@@ -148,6 +148,7 @@ struct Translation {
     /// Returns the job, with the outcome `other` for every field that no rule handled.
     func finished(other: ImportedJob.FieldOutcome = .changed(.unknown, unknown)) -> ImportedJob {
         var job = job
+        // These are the ancestors of handled fields, down to 12 levels; only they are entered.
         let parentsOfHandled = Set(
             job.fields.keys.flatMap { path in
                 path.indices.filter { path[$0] == "." }.prefix(12).map { String(path[..<$0]) }

@@ -188,6 +188,7 @@ package enum XXLJob {
         let names = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"]
         var days = ""
         var former = Character(",")
+        // Only a digit that starts an entry or ends a range is a weekday; `L` alone is Saturday.
         for character in fields[5].uppercased() == "L" ? "7" : fields[5] {
             if let day = character.wholeNumberValue, former == "," || former == "-" {
                 guard (1...7).contains(day) else {

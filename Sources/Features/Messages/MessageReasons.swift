@@ -6,7 +6,6 @@ extension Reasons {
     package static let messages = MessageReasons()
 }
 
-/// The catalogue of validation errors in channel and template specs.
 package final class MessageReasons: Catalogue {
     package let userWithoutSecret = PlainSentence(
         "user-without-secret",

@@ -52,7 +52,7 @@ package struct MessageRules: Sendable {
         return rules
     }
 
-    /// Whether any policy of `tenant` subscribes to every finished run.
+    /// Whether any policy of `tenant` subscribes to runs that succeeded or were killed.
     package func wantsRunNotices(of tenant: String) -> Bool {
         policies[tenant]?.contains { !$0.kinds.allSatisfy(\.needsAction) } == true
     }
@@ -86,7 +86,7 @@ package struct MessageRules: Sendable {
         return templates[key].map { MessageTemplate($0, language: language) }
     }
 
-    /// Returns the channel with its secrets decrypted, or `nil` if `vault` cannot decrypt them.
+    /// Returns the channel with any secrets decrypted; `nil` if `vault` cannot decrypt them.
     package func decrypted(_ key: ObjectKey, by vault: Vault) -> Channel? {
         guard var channel = channels[key], let text = ciphertexts[key] else { return channels[key] }
         guard let bytes = vault.open(text, for: key.description),

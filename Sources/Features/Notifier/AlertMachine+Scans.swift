@@ -131,6 +131,7 @@ extension AlertMachine {
             if incident.topic.kind == .overdue, incident[.run] != nil { return }
             return close(incident.topic, as: .deleted, at: now)
         }
+        // A pause closes the incident, unless the pause itself made the job miss its turn (`cut`).
         if isPaused, incident.topic.kind == .notStarted, incident[.cut] == nil {
             return close(incident.topic, as: .paused, at: now)
         }

@@ -23,8 +23,7 @@ package struct Backlog {
 
     func contains(_ message: Message) -> Bool { sizes[message.id] != nil }
 
-    /// Whether the tenant is still below its limit for such messages, not counting `message`
-    /// itself.
+    /// Whether the tenant is below its limit for such messages, not counting `message` itself.
     func hasCapacity(for message: Message) -> Bool {
         totals[Account(of: message), default: 0] < limit
     }

@@ -136,7 +136,7 @@ struct Committer {
         var remaining = limit
         var kept: [String: Value] = [:]
         let sizes = rates.map {
-            (size: $0.utf8.count + 4 + JSON.bytes($1).count, key: $0)
+            (size: $0.utf8.count + 4 + JSON.bytes($1).count, key: $0)  // Two quotes, `:` and `,`.
         }
         for (size, key) in sizes.sorted(by: <) where size <= remaining {
             remaining -= size

@@ -86,8 +86,7 @@ package struct FactFinder: Sendable {
     package func ends(_ runs: [RunRecord], at now: Instant) async throws(StoreError) -> [RunEnd] {
         // A run from a time when the clock was ahead sorts as the newest, although it is not.
         let runs = runs.filter { !$0.claimedAt.isAhead(of: now) }
-        // Read pending starts before runs, or an attempt claimed in between would appear in
-        // neither.
+        // Read pending starts before runs, or an attempt claimed in between would be in neither.
         let failing = Set(runs.filter { !$0.state.isSuccessful }.map(\.key.job))
         var following = try await store.waitingRepetitions(of: failing.sorted()).map(\.key)
         let recent = try await recentRuns(of: Array(Set(runs.map(\.key.job))))
@@ -118,6 +117,7 @@ package struct FactFinder: Sendable {
         guard let (record, job) = try await job(run.key.job, &known) else {
             return RunEnd(run, consequence, job: nil)
         }
+        // Which schedule of a list fired matters only if they set different parameters.
         let schedulesDiffer = Set(job.spec.flow.scheduleParameters).count > 1
         let schedule = try await readingReplica {
             schedulesDiffer ? try await schedules.schedule(of: record, job) : nil

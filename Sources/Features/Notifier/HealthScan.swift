@@ -148,6 +148,7 @@ struct HealthScan {
         }
         return members.map { member in
             var member = member
+            // A member that already has such an incident keeps its flags, so that it stays open.
             let isKnown = [Incident.Kind.sessionLost, .endsLate, .listDiverged].contains {
                 alerts.open[.init($0, member.name.text, in: Tenancy.standard)] != nil
             }
@@ -158,8 +159,7 @@ struct HealthScan {
         }
     }
 
-    /// Updates one job's incidents; `tags` are the members' gossip tags, which name apps with
-    /// workers.
+    /// Updates one job's incidents; the members' gossip `tags` name the apps that have workers.
     private mutating func applyJob(
         _ job: JobSnapshot,
         tags: Set<String>,
@@ -225,7 +225,7 @@ struct HealthScan {
         func reason(_ wait: Diagnosis) -> Reason {
             Reasons.overdue.late(wait.scheduledTime, wait.reason, job.key.name)
         }
-        var isListed = false
+        var isListed = false  // Whether this call has raised `late` or `not-started`.
         if let wait = job.lateWait, case let late = incident(.late, reason(wait), wait),
             wait.since.duration(to: now) >= Incident.lateThreshold
                 || alerts.rules.matches(late, at: now)

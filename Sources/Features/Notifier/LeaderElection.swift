@@ -40,7 +40,7 @@ struct LeaderElection {
     private var holder: Member?
     /// The node that reports store outages while no ``holder`` is known.
     private var deputy: NodeName?
-    /// Whether a 0.2.0 node considers itself top-ranked, and therefore reports store outages.
+    /// Whether the first node by hash and clock skew is a 0.2.0 node, which then reports outages.
     private var isTopNodeLegacy = false
     private var unfitness = 0
     /// Whether the leader's record named this node at the last poll.
@@ -49,8 +49,7 @@ struct LeaderElection {
     private var mayBeNotifier = true
     /// Whether this node had to take back the leadership that it had given up.
     private var handOverFailed = false
-    /// The leader's record as last read, and since when it is unchanged, to detect a stalled
-    /// leader.
+    /// The leader's record as last read, and since when it is unchanged, to detect a stall.
     private var seen: (record: [UInt8]?, since: MonotonicInstant)?
     /// Whether no other live node was the leader at the last poll.
     private(set) var isVacant = true
@@ -117,6 +116,7 @@ struct LeaderElection {
         guard !mayBeNotifier else { return true }
         let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
         let wasLastToLeave = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
+        // The hand-over has failed if the record still names no successor.
         handOverFailed = wasLastToLeave && record.node.isEmpty
         let wait: Duration =
             if !isVacant {

@@ -49,6 +49,7 @@ package struct LocalIncident {
         alerts.settle(at: now)
         alerts.queueMessages(by: &outbox, silences: [], at: now, offset: offset)
         let deliveries = outbox.step(rules, at: now)
+        // Nothing stores the changes or logs the events, so they are dropped.
         _ = alerts.takeChanges()
         outbox.changes = []
         outbox.logEvents = []
@@ -60,7 +61,6 @@ package struct LocalIncident {
     /// Queues `messages` to be sent along with this incident's own.
     mutating func add(_ messages: [Message], _ rules: MessageRules) { outbox.add(messages, rules) }
 
-    /// Records the result of a delivery.
     package mutating func record(_ attempt: Attempt, from channel: ObjectKey) {
         outbox.record(attempt, from: channel)
     }

@@ -220,7 +220,7 @@ package struct NotifierMachine {
         guard !isStopping, !isHeld,
             election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall)
         else {
-            isTickDue = election.isVacant && !isHeld
+            isTickDue = election.isVacant && !isHeld  // Poll again soon if nobody leads.
             pausedUntil = now.monotonic + Self.retryPause
             return
         }
@@ -302,23 +302,23 @@ package struct NotifierMachine {
     private mutating func step(at now: Moment) -> Bool {
         let leaves = isLeaving(at: now)
         leaderTerm?.step(mayStart: !leaves, at: now.wall)
+        // Ask again, since the step may have cleared the channel failures that made it leave.
         guard leaves, isLeaving(at: now), leaderTerm?.outbox.isSending == false else {
             return leaderTerm?.committer.pending.hasWrites == true
                 || leaderTerm?.deliveries.isEmpty == false
         }
         // A successor must not start until all of this term's state is stored.
         guard leaderTerm?.committer.pending.hasWrites == false else { return true }
-        leaderTerm?.committer.record.node = ""
+        leaderTerm?.committer.record.node = ""  // An empty name means that there is no leader.
         phase = .leaving
-        // Neither is a fault, so the node may lead again as soon as it is back.
+        // Stopping and a hold are not faults, so the node may lead again as soon as it is back.
         guard !isStopping, !isHeld else { return true }
         leaderTerm?.committer.record.handOvers[me.text] = now.wall
         actions.append(.log(.handsOver))
         return true
     }
 
-    /// Whether this node should give up the leadership, because it is stopping, the cluster is on
-    /// hold, or another node is fitter.
+    /// Whether to give up leadership: this node is stopping or less fit, or the cluster is on hold.
     private func isLeaving(at now: Moment) -> Bool {
         guard let leaderTerm else { return false }
         return isStopping || isHeld

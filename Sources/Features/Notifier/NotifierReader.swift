@@ -48,7 +48,7 @@ actor NotifierReader {
     /// Reads new run events and posted messages, plus health scan data if requested.
     func input(for request: RoundRequest) async throws -> RoundInput {
         let post = try await readInbox()
-        var events: [RunEventBatch]?
+        var events: [RunEventBatch]?  // `nil` without a position, or if the events there are gone.
         if let position = request.checkpoint.position {
             events = try await host.store.events(after: position, limit: RoundInput.batchLimit)
         }
@@ -98,7 +98,7 @@ actor NotifierReader {
 
     /// Reads the next requests to send or cancel messages that members have left in the store.
     private func readInbox() async throws -> InboxContents {
-        var inbox = inbox
+        var inbox = inbox  // An actor's property cannot be mutated across an `await`.
         let items = try await inbox.next(in: host.store)
         self.inbox = inbox
         let posted = items.filter(\.isPosted).map(\.id)

@@ -117,9 +117,10 @@ struct Outbox {
         // A previous notifier may have stored an incident's first alerts but not the incident.
         for message in messages where !backlog.contains(message) {
             let admission = admit(message)
-            guard !message.isRefresh else { continue }
+            guard !message.isRefresh else { continue }  // A refresh is never stored.
             let keep = rules.channels[message.channelKey]?.keep
             let abridged = MessageKeys.writes(adding: message.abridged, keep: keep) + admission
+            // Only an admitted message is in the backlog; a rejected one is stored abridged.
             let stored = backlog.contains(message) ? message : message.abridged
             let writes = MessageKeys.writes(adding: stored, keep: keep) + admission
             changes.append(
@@ -137,7 +138,7 @@ struct Outbox {
         }
     }
 
-    /// Queues or rejects `message`, and returns the writes that record the decision.
+    /// Queues `message` unless there is a `rejection`, and returns the writes that record this.
     private mutating func admit(_ message: Message) -> [LedgerWrite] {
         guard let rejection = rejection(to: message) else {
             recordState(self[message.channelKey].add(message))

@@ -61,6 +61,7 @@ struct PendingChanges {
             remaining.writes -= change.writes.count
             return remaining.bytes >= 0 && remaining.writes >= 0
         }
+        // End after the last whole group that fits; split a group only if there is none.
         if let end = fitting.lastIndex(where: { !$0.isContinued }) { return fitting[...end] }
         return fitting.isEmpty ? changes.prefix(1) : fitting
     }

@@ -155,6 +155,7 @@ package struct RunMessages: Sendable {
         mail.document = MessageDocument()
         var writes = MessageKeys.writes(adding: mail, keep: .seconds(4 * 86_400))
         writes.append(MessageKeys.write(attempt, of: mail, by: host.name, at: SystemClock.wall))
+        // A notifier of an older release does not take reports of mails that nodes have sent.
         if host.members.lacking(.problemReports).isEmpty {
             writes.append(MessageKeys.write(posting: mail))
         }

@@ -91,6 +91,7 @@ struct ScanReader: Sendable {
         snapshot.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
         let now = SystemClock.monotonic
         if lastJob == nil {
+            // A new round is an audit if none has begun within `auditInterval`.
             let isDue = audit.map { $0.began.duration(to: now) >= Self.auditInterval } ?? true
             audit = (isDue ? now : audit?.began ?? now, isDue)
         }
@@ -187,6 +188,7 @@ struct ScanReader: Sendable {
             guard !due.isEmpty else { break }
             let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
             for entry in due {
+                // A time beyond the cursor is undecided. A job that has no cursor is not behind.
                 if !entry.isScheduled || (cursors[entry.uid] ?? .endOfTime) < entry.time {
                     behind.append(entry.job)
                 } else {
@@ -267,6 +269,7 @@ struct ScanReader: Sendable {
         for refused in try await host.operations.rejections.listedRefusals() {
             var spec: JobSpec?
             if let key = refused.job {
+                // A refusal that is older than the job belongs to a deleted job of the same name.
                 guard let record = try await host.replica.record(key),
                     record.createdAt <= refused.at
                 else { continue }

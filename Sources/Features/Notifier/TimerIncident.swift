@@ -60,6 +60,7 @@ package struct TimerIncident: Equatable, Sendable {
             let since = max(due, job.pauseEnd(by: now) ?? .epoch, lastPause ?? .epoch)
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
+        // The oldest waiting timer is late only if the rate limit also ended `lateness` ago.
         let late = timers.oldest[.waiting].flatMap {
             lateSince(rateLimitedUntil) == nil ? nil : lateSince($0)
         }

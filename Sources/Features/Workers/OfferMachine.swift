@@ -47,8 +47,7 @@ package struct OfferMachine: Sendable {
     private static let idBytes = 32
     /// The payload bytes at which a poll response counts as full.
     ///
-    /// Each payload appears twice, escaping can grow it sixfold, and the Swift library reads 128
-    /// MiB.
+    /// A payload appears twice, escaping can grow it sixfold, and the Swift library reads 128 MiB.
     private static let payloadBytes = 2 << 20
 
     private var workers: [WorkerID: Worker] = [:]
@@ -133,7 +132,6 @@ package struct OfferMachine: Sendable {
         workers[poll.worker] = worker
     }
 
-    /// Handles the closing of a poll's connection.
     package mutating func handleDisconnect(_ number: Int, of worker: WorkerID) {
         if workers[worker]?.poll?.number == number { respond(worker, with: []) }
     }
@@ -279,7 +277,7 @@ package struct OfferMachine: Sendable {
             ? tableUsage.refusal(of: 1, for: report.worker.app) : nil
     }
 
-    /// Rejects an unserved tenant so that its worker tries the next node; on 403 or 404 it exits.
+    /// Sends the worker of an unserved tenant to the next node; a 403 or 404 would make it exit.
     private func refusal(ofTenant tenant: String) -> Problem? {
         guard let host, !host.served.contains(tenant) else { return nil }
         return Problems.workers.tenantNotServed(host.node, tenant)

@@ -24,7 +24,6 @@ package struct WorkerLease: Sendable {
         }
     }
 
-    /// The result of processing a report.
     package struct Outcome: Equatable, Sendable {
         package var response = WorkResponse.refusal
         package var output: [UInt8] = []
@@ -102,6 +101,7 @@ package struct WorkerLease: Sendable {
         // An end counts for as long as the run is open, since the report may have waited unread.
         guard worker.app == app, item.fence == fence, now < deadline || end(of: item, worker) != nil
         else { return Outcome() }
+        // `.started` asks for permission to begin; an inherited run needs a worker that has begun.
         let becomesOwner =
             isInherited ? item.state != .started : item.asksToStart && cancellation == nil
         if owner == nil, becomesOwner { owner = worker }

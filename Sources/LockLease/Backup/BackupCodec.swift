@@ -2,7 +2,6 @@ package import Vocabulary
 
 /// Encodes a backup's records as Base64 of the stores' format, which every later release can read.
 package enum BackupCodec {
-    /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {
         text(each: objects) { writer, object in
             writer.put(object.record.bytes)
@@ -21,7 +20,6 @@ package enum BackupCodec {
         }
     }
 
-    /// Encodes `timers` for ``timers(in:)``.
     package static func text(of timers: [TimerRecord]) -> String {
         text(each: timers) { writer, timer in
             writer.put(timer.id.job.text)
@@ -46,6 +44,7 @@ package enum BackupCodec {
         }
     }
 
+    /// Whether `timer` is valid; counters must be below half their range, so they cannot overflow.
     private static func isValid(_ timer: TimerRecord) -> Bool {
         let counts = [timer.round, timer.started, timer.returned, timer.retries, timer.losses]
         return isID(timer.id.job.text) && counts.allSatisfy((0..<Int.max / 2).contains)

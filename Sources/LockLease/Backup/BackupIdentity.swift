@@ -28,13 +28,13 @@ package struct BackupIdentity: Equatable, Sendable {
     /// starts above the first one's tokens, unless a job has started a thousand runs a second.
     func minimumFence(at now: Instant) -> FencingToken {
         let age = max(0, createdAt.duration(to: now).milliseconds)
+        // The cap leaves half of the epoch's numbers for the runs after the restore.
         let halfAnEpoch = StoreHistory.firstNumber(ofEpoch: 1) / 2
         return FencingToken(
             StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch)
         )
     }
 
-    /// The identity encoded as a JSON object.
     package var value: Value {
         [
             "id": .string(id), "made": .string(createdAt.description),

@@ -18,14 +18,13 @@ package enum FlowOrder: Equatable, Sendable {
     case cancelStarts([RunKey])
     /// Transfers a Kubernetes Pod whose node is gone to the new run `as` on another node.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
-    /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
+    /// Closes a run whose Pod was never seen to finish, and abandons that Pod on its `machine`.
     case abandon(UID, RunID, machine: String? = nil)
     /// Makes these pending starts of a job due now.
     case makeDue(UID, Set<PendingStartID>)
     /// A dry run, which returns the order's outcome without changing anything.
     indirect case dryRun(Self)
 
-    /// A request to run a job again for one of its scheduled times.
     package struct Rerun: Equatable, Sendable {
         /// Which scheduled times may be rerun even though they succeeded.
         package enum Scope: Sendable {

@@ -16,8 +16,7 @@ extension FlowStep {
 
     /// Resolves each unset parameter; the value then applies to all of the step's attempts.
     ///
-    /// The chain's start parameters take precedence over the schedule's, and those over the
-    /// defaults.
+    /// The order of precedence is the chain's start parameters, the schedule's, then the defaults.
     mutating func resolveParameters(by context: ClaimContext?, at time: Instant) {
         for (name, parameter) in context?.parameters ?? [:]
         where inputs[InputName.parameter(name)] == nil {
@@ -66,8 +65,7 @@ extension FlowStep {
 
     /// Replaces the results of failed work with a user's; successful shards keep theirs.
     ///
-    /// In the list of all shards' values, the user's value takes the place of the first failed
-    /// shard.
+    /// In the list of all shards' values, the user's value replaces that of the first failed shard.
     mutating func replaceResults(manual given: [String: String]) {
         guard let firstFailed = shards.failed.min() else {
             shards = StepShards()
@@ -173,6 +171,7 @@ extension FlowStep {
         // An unsharded run supersedes all earlier shard runs.
         let since = runs.lastIndex { !$0.cause.isShard } ?? 0
         let counted = runs[since...].filter { $0.cause.isShard == last.cause.isShard }
+        // Only the newest run of each shard counts.
         let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
         isRebuilt = true
         origin = last.values.origin

@@ -125,6 +125,7 @@ package struct StepShards: Equatable, Sendable {
             return nil
         }
         if toRerun.isEmpty { issued += 1 }
+        // Shards that wait to be rerun go before new ones.
         live.append(toRerun.popLast() ?? issued)
         return live.last
     }
@@ -136,8 +137,7 @@ struct StepIndex {
     /// The maximum number of starts that may wait for one job.
     static let backlogLimit = 1_000
 
-    /// The time up to which steps may have been discarded, so a time without one may still have
-    /// run.
+    /// Steps up to this time may have been discarded, so a time without one may still have run.
     var horizon: Instant
     var open: [Instant] = []
     var finished: [Instant] = []
@@ -284,6 +284,7 @@ extension LeaseStore {
             for (key, step) in found {
                 found[key] = try await addingDelivery(to: step, of: key)
             }
+            // An approval that has moved to another node keeps the time at which its wait began.
             for id in laterApprovals { waitStarts[id] = try await run(id)?.claimedAt }
         } catch {
             throw .unknown("\(error)")

@@ -18,6 +18,7 @@ struct StartRateLimiter: StoreEncodable {
     init(_ rate: StartRate, _ bytes: [UInt8]?, at time: Instant) {
         self.rate = rate
         capacity = Int64(max(1, rate.count / 20))
+        // A full bucket and the `refills - 1` refills strictly within a period add up to the rate.
         let refills = Int64(rate.count) - capacity + 1
         interval = (rate.period.length.milliseconds * 1_000 + refills - 1) / refills
         now = time.unixMilliseconds * 1_000

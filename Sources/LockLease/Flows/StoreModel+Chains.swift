@@ -79,6 +79,7 @@ extension StoreModel {
         pending[start.id] = nil
         guard jobs[key.job]?.cursor.policy.flow != nil || cause.isShard else { return }
         var step = step(key.job, key.scheduledTime)
+        // A manual or webhook start that never began ends without advancing downstream jobs.
         if cause.hasOwnTime, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startCancelled().text)
             return save(step, key.job, key.scheduledTime)
@@ -213,7 +214,7 @@ extension StoreModel {
         }
         let prefix = InputName.result("", of: need.name)
         for name in job.flow.inputNames where name.hasPrefix(prefix) {
-            // A name containing a dot may belong to another job.
+            // Job names may contain dots, so an input of the job `a.b` also has the prefix of `a`.
             let belongsToOtherJob = job.flow.needs.contains {
                 $0.name.count > need.name.count && name.hasPrefix(InputName.result("", of: $0.name))
             }

@@ -91,7 +91,7 @@ extension StoreModel {
         }
         guard !later.isEmpty || job.flow.cooldown != nil else { return }
         let heldUntil = cooldown(of: job).heldUntil
-        guard heldUntil > end else { return }
+        guard heldUntil > end else { return }  // No start was deferred beyond the new end.
         for start in later where start.notBefore <= heldUntil { move(start, to: end) }
         updateCooldown(of: job) { $0.heldUntil = end }
     }

@@ -97,7 +97,7 @@ extension StoreModel {
     /// Returns the step: stored, rebuilt from its runs, or blank.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
-        let isStepLoaded = require(.ledger(key))
+        let isStepLoaded = require(.ledger(key))  // Request both, even if this one is missing.
         let isLoaded = require(.ledger(StepIndex.key(job))) && isStepLoaded
         if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
             return stored
@@ -138,7 +138,7 @@ extension StoreModel {
 }
 
 extension RunState {
-    /// The combined outcome of two shards.
+    /// The combined outcome of two shards: whichever comes first in this list, from the worst.
     func worse(_ other: Self) -> Self {
         [.failed, .timedOut, .lost, .killed, .succeeded].first { $0 == self || $0 == other }
             ?? .skipped

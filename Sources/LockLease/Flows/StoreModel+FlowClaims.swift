@@ -83,6 +83,7 @@ extension StoreModel {
         var step = step(job.uid, key.scheduledTime)
         if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime) }
         guard step.phase == .waiting || step.phase == .passed else { return false }
+        // A start with this cause is the timeout that `wait` queued, so the step gives up.
         guard cause != .after else {
             skipStep(step, of: job, key.scheduledTime, because: .after)
             return true

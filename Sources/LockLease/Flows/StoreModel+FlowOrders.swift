@@ -39,9 +39,10 @@ extension StoreModel {
         case .dryRun(let order):
             var copy = self
             outcome = copy.applyFlowOrder(order, at: now)
-            facts = copy.facts
+            facts = copy.facts  // Only the record of the data that the order needed is kept.
             return outcome
         }
+        // If nothing has changed, the flag must not make the next write announce pending starts.
         if outcome.jobs.isEmpty { isInFlow = false } else { countWrite(kills: true) }
         return outcome
     }
@@ -75,6 +76,7 @@ extension StoreModel {
         if let job = toRetry.first, let later = overtakingTime(of: step(job.uid, time), job, time) {
             return FlowOutcome(.overtaken(later))
         }
+        // The steps are read before the reset below, because `restart` needs their former state.
         var before = toRetry.map { step($0.uid, time) }
         var outcome = FlowOutcome(jobs: toRetry.map(\.name.name))
         outcome.caveats = zip(before, toRetry).flatMap { caveats(ofRetrying: $0, of: $1) }
@@ -139,8 +141,7 @@ extension StoreModel {
         }
     }
 
-    /// Kills the runs of `chain` for `time`, prevents the rest, and returns the jobs that were
-    /// busy.
+    /// Kills the runs of `chain` for `time`, prevents the rest, and returns the busy jobs.
     private mutating func kill(
         _ chain: [JobCursor],
         _ time: Instant,

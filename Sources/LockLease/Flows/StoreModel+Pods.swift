@@ -36,7 +36,7 @@ extension StoreModel {
     ) {
         let key = former.record.key
         guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
-        jobs[key.job]?.cursor.open -= 1
+        jobs[key.job]?.cursor.open -= 1  // `issueFence` counted a run, but this replaces `former`.
         var next = former.record
         next.id = id
         next.key = key.nextAttempt

@@ -178,7 +178,7 @@ extension StoreModel {
         }
         guard free > 0 else {
             let refusal = ClaimRefusal.fullPool(pool.name, limit: limit(of: pool))
-            // Counting visits every job of the pool, which is too slow to repeat for each of them.
+            // Cache the refusal: counting visits every job of the pool, too slow to do for each.
             if use.jobs.contains(job.uid) { fullPools[pool.text] = refusal }
             throw refusal
         }
@@ -210,8 +210,7 @@ extension StoreModel {
     /// The free slots of `pool`, and how many the timers of `job` must keep free for other jobs.
     ///
     /// One is left for each job of equal or higher priority with a due start. If there are too few,
-    /// timers alternate with jobs of equal priority. `starts` is how many the rate limit allows
-    /// now.
+    /// timers alternate with jobs of equal priority. The rate limit now allows `starts` starts.
     mutating func poolCapacity(
         forTimersOf job: JobCursor,
         in pool: PoolName,
@@ -221,6 +220,7 @@ extension StoreModel {
         var (free, ahead, use) = slots(in: pool, for: job) { $1 >= job.flow.priority }
         if free <= 0 { use.offered = [:] }
         let available = min(free, starts)
+        // If no slot would remain for timers, jobs of equal priority that had their turn wait.
         if Set(ahead.map(\.key.job)).count >= available {
             ahead.removeAll { rival in
                 use.served.contains(rival.key.job.text)
@@ -228,7 +228,7 @@ extension StoreModel {
             }
         }
         let kept = starts > 0 ? use.offer(to: ahead, at: now) : 0
-        if available > kept { use.served = [] }
+        if available > kept { use.served = [] }  // A timer can start, so all jobs get a new turn.
         if let old = ledger[pool.usageKey], old != use.bytes {
             ledger[pool.usageKey] = use.bytes
             call.outcome.hasChanged = true

@@ -17,6 +17,7 @@ extension StoreModel {
         for busy in [job] + (order.scope == .always ? following : []) where isBusy(busy, at: time) {
             return FlowOutcome(.inProgress(busy.name.name))
         }
+        // Refuse if another attempt was made since the dry run that gave `order.attempt`.
         guard order.attempt.isNil(or: step.attempt + 1) else {
             return FlowOutcome(.inProgress(job.name.name))
         }
@@ -54,7 +55,8 @@ extension StoreModel {
 
     /// Re-evaluates the precondition under which a step ran, and returns whether it still holds.
     ///
-    /// Rerun shards keep the inputs that the other shards had.
+    /// Only a job with both a schedule and upstream jobs has `within`, and is rechecked. `step`
+    /// gets the new inputs unless it has shards, which keep those that the other shards had.
     mutating func recheckPrecondition(_ step: inout FlowStep, of job: JobCursor) -> Bool {
         guard job.flow.within != nil, step.phase == .ended, step.meets(job.flow) else {
             return true
@@ -86,8 +88,7 @@ extension StoreModel {
         if job.policy.flow == nil {
             add(key, of: job.name, .manual(by: author), .manual, notBefore: now)
         } else if job.flow.within != nil, step.attempt == 0 || step.phase == .passed {
-            // The precondition was never met, so it is evaluated when a node claims this pending
-            // start.
+            // The precondition was never met, so it is evaluated when a node claims this start.
             var step = step
             step.phase = .waiting
             save(step, job.uid, time)
@@ -104,6 +105,7 @@ extension StoreModel {
         var step = currentStep(of: job, time)
         guard !isBusy(job, at: time) else { return FlowOutcome(.inProgress(job.name.name)) }
         guard step.phase != .waiting else { return FlowOutcome(.upstreamNotMet) }
+        // A success cannot be overwritten, and the same outcome is not recorded twice.
         if step.phase == .ended, [.succeeded, order.state].contains(step.state) {
             return FlowOutcome(.alreadySucceeded)
         }

@@ -55,6 +55,7 @@ extension StoreModel {
         var ranges = ParallelRanges(value(ParallelRanges.key(job.uid)))
         let others = Set(queued.map(\.key.scheduledTime)).subtracting(times)
             .filter { ranges.contains($0) != isParallel }
+        // Split `times` into ranges at the queued times that have the opposite setting.
         for own in others.union(times).sorted().split(whereSeparator: others.contains) {
             ranges.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
         }
@@ -75,8 +76,7 @@ extension StoreModel {
 
     /// The other scheduled time for which the pending start must wait in its serial chain, if any.
     ///
-    /// If the chain is free, this stores the list of its jobs, so later calls can load them at
-    /// once.
+    /// If the chain is free, this stores the list of its jobs, for later calls to load at once.
     mutating func awaitedChainTime(_ start: PendingStart, of job: JobCursor) -> Instant? {
         guard !job.flow.isFollower, !start.cause.isFurtherAttempt else { return nil }
         let time = start.key.scheduledTime
@@ -102,8 +102,7 @@ extension StoreModel {
 
     /// The oldest scheduled time that is running or about to continue in the chain of `first`.
     ///
-    /// This is derived from runs and pending starts rather than from a counter, so nothing can
-    /// leak.
+    /// This is derived from runs and pending starts, not from a counter, so nothing can leak.
     ///
     /// A chain that is not serial may never be idle, so its times after `regularThrough` count only
     /// if they belong to a serial backfill.
@@ -162,6 +161,7 @@ extension StoreModel {
         if let last = index(of: first.uid)?.lastBegun, self.step(first.uid, time).attempt > 0 {
             return last == time ? nil : last
         }
+        // Otherwise use the order of completion, taking the newest time that had an attempt.
         let later = (index(of: first.uid)?.finished ?? []).reversed().prefix { $0 != time }
         return later.first { self.step(first.uid, $0).attempt > 0 }
     }

@@ -8,6 +8,7 @@ extension StoreModel {
         let nodes = claimContext?.nodes ?? []
         let lastAttempt = step(job.uid, key.scheduledTime).attempt
         var step = begin(key, cause, of: job)
+        // The state is the worst of the shards' outcomes, so it begins as the mildest, `.skipped`.
         (step.state, step.shards.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
         case .count(let count): step.shards.count = count
@@ -53,7 +54,7 @@ extension StoreModel {
         var step = step
         step.clearFailedShardResults()
         step.shards.toRerun += step.shards.failed + step.shards.live
-        step.shards.toRerun.sort(by: >)
+        step.shards.toRerun.sort(by: >)  // `issue()` takes them from the end, lowest first.
         (step.shards.failed, step.shards.live, step.shards.isStopped) = ([], [], false)
         step.shards.firstAttempt = step.attempt + 1
         step.state = step.shards.ended > 0 ? .succeeded : .skipped
@@ -76,8 +77,7 @@ extension StoreModel {
         }
     }
 
-    /// The scheduled times that have an open run, or a pending start whose cause satisfies
-    /// `counts`.
+    /// The scheduled times with an open run, or with a pending start whose cause `counts` accepts.
     mutating func activeTimes(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
         let waiting = pendingStarts(of: job).filter { counts($0.cause) }.map(\.key.scheduledTime)
         return Set(waiting + open { $0.key.job == job }.map(\.record.key.scheduledTime)).sorted()

@@ -28,7 +28,7 @@ package struct HistoryCheckpoint: Equatable, Sendable {
     /// A new epoch begins when a user accepts a restored store, so its counters may restart.
     package func check(_ found: Self) throws(StoreError) {
         guard found.storeID == storeID else { throw .anotherStore(seen: self, found: found) }
-        guard found.revision.epoch <= revision.epoch else { return }
+        guard found.revision.epoch <= revision.epoch else { return }  // A later epoch passes.
         guard found.revision >= revision, found.writes >= writes else {
             throw .historyRegressed(seen: self, found: found)
         }

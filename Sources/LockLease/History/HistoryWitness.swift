@@ -87,7 +87,7 @@ package final class HistoryWitness: Sendable {
 
     /// Records a revision that the store has acknowledged or shown.
     ///
-    /// Only this tells a store that went backwards from a job list that came from elsewhere.
+    /// Without it, a store that went backwards would look like a job list from somewhere else.
     func record(_ revision: Revision) {
         let isNews = state.withLock { state in
             // A new epoch restarts the count of writes, so only a full check may record it.

@@ -1,6 +1,6 @@
 /// A method of ``LeaseStore`` that can fail, by the name under which it is monitored.
 ///
-/// The raw values are labels of a metric, so those of pending starts stay as they were released.
+/// The raw values are metric labels and must not change, so some call a pending start a trigger.
 package enum StoreCall: String, CaseIterable, Sendable {
     case identify = "identify()"
     case pulse = "pulse()"

@@ -34,7 +34,7 @@ package struct WitnessedStore: LeaseStore {
             do throws(StoreError) {
                 _ = try await checkHistory()
             } catch {
-                if error.isConnectivityFailure { throw error }
+                if error.isConnectivityFailure { throw error }  // A refused store can be read.
             }
         }
         return try await monitoring(method, call)
@@ -48,8 +48,7 @@ package struct WitnessedStore: LeaseStore {
         try await jobNames.applied(to: reading(method, call))
     }
 
-    /// Makes a call that changes the store, or throws if the store is refused for having lost
-    /// commits.
+    /// Makes a call that changes the store, or throws if the store is refused for lost commits.
     private func writing<Answer>(
         _ method: StoreCall,
         jobs: () -> [UID] = { [] },
@@ -169,7 +168,7 @@ extension WitnessedStore {
         if var checkpoint = view.seen {
             checkpoint.revision = renewal.head.revision
             checkpoint.writes = renewal.writes
-            try witness.verify(checkpoint, since: view, after: 1)
+            try witness.verify(checkpoint, since: view, after: 1)  // The renewal is one write.
         }
         return renewal
     }

@@ -20,7 +20,6 @@ package struct AuditSource: Equatable, Sendable {
     }
 }
 
-/// One action in the audit log.
 package struct AuditEntry: Equatable, Sendable {
     /// The most characters in a line of a diff.
     private static let lineLimit = 500
@@ -108,7 +107,7 @@ extension LeaseStore {
         before: Int64 = .max,
         limit: Int
     ) async throws(StoreError) -> [(number: Int64, entry: AuditEntry)] {
-        var range = LedgerRange(under: AuditEntry.key(before))
+        var range = LedgerRange(under: AuditEntry.key(before))  // Higher numbers have lower keys.
         range.before = AuditEntry.key(after)
         return try await ledger(in: range, limit: limit).map { row throws(StoreError) in
             guard let rest = Int64(row.key.dropFirst(AuditEntry.prefix.count)), rest >= 0,

@@ -48,7 +48,7 @@ package struct StartWindow: StoreEncodable {
 
     /// Decodes the counts, keeping each minute until all of it is an hour old.
     init(_ bytes: [UInt8]?, at now: Instant) {
-        var reader = ByteReader(bytes ?? [0])
+        var reader = ByteReader(bytes ?? [0])  // `[0]` encodes an empty list.
         let kept = ifValid {
             try reader.list { (minute: try $0.number(), starts: try $0.number()) }
         }

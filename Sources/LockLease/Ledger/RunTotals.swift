@@ -182,7 +182,7 @@ extension LeaseStore {
         let stored = try await ledger(TotalsCheckpoint.key)
         var checkpoint = TotalsCheckpoint(stored, epoch: head.epoch)
         let batches = try await events(after: checkpoint.added, limit: 500)
-        // The events were pruned, so continue from the next known position.
+        // The events were pruned: continue from the previous pass's head, or else the present one.
         if batches == nil {
             checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head
         }
@@ -193,6 +193,7 @@ extension LeaseStore {
             let day = RunTotals.day(of: batch.at)
             for event in batch.events {
                 if case .claimed = event { continue }
+                // Each event counts for its job and, with `nil`, for its tenant.
                 for job in [nil, event.name.name] {
                     let key = RunTotals.key(on: day, tenant: event.name.tenant, job: job)
                     eventsByKey[key, default: []].append(event)

@@ -71,6 +71,7 @@ extension StoreModel {
             case .skip(let skip, let job): jobs[job]?.skips[skip.range.through] = skip
             case .timer(let timer):
                 timers[timer.id] = timer
+                // The earliest possible time means that the group may have a timer to start now.
                 if let group = timer.groupEntry?.group { groupTurns[group] = .epoch }
             case .request(let id, let outcome): requests[id] = .moved(outcome)
             case .events(let batch): events.append(batch)

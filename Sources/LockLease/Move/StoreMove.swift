@@ -58,6 +58,7 @@ package struct StoreMove {
             try source.retire(for: try await copy())
         }
         let id = try await target.identify().id
+        // The target's id is `ticket.text` until it is activated, and `ticket.storeID` afterwards.
         guard let ticket = try source.retirement(), id == ticket.text || id == ticket.storeID else {
             throw .incompatible(
                 """
@@ -156,7 +157,7 @@ package struct StoreMove {
 
     /// Copies unread events and remaps each reader's position, since each store numbers its own.
     private func copyUnreadEvents(_ header: MoveHeader) async throws(StoreError) {
-        let epoch = header.head.revision.epoch - 1
+        let epoch = header.head.revision.epoch - 1  // The header has the source's epoch plus 1.
         var waiting: [(reader: LedgerFeedReader, position: EventPosition)] = []
         for reader in readers {
             let position = reader.position(try source.ledger(reader.key), epoch)

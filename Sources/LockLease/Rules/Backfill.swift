@@ -75,6 +75,7 @@ extension StoreModel {
         createdAt: Instant
     ) -> (verdicts: [BackfillVerdict], starts: [RunKey]) {
         let uid = job.cursor.uid
+        // In a rerun of a chain's first job, a time is in progress while any follower has it.
         let followers = order.isRerun && leadsChain(job.cursor) ? chain(from: uid).dropFirst() : []
         var inProgress = Set(followers.flatMap { activeTimes(of: $0.uid) { _ in true } })
         let own = runs.values.map(\.record).filter { $0.key.job == uid }
@@ -91,6 +92,7 @@ extension StoreModel {
         for time in order.scheduledTimes {
             while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
             let isSkipped = proofs.first.map { $0.from < time } ?? false
+            // Even a run that never began counts as having run, unless a skip covers its time.
             let hasRecordWithoutSkip = attempts[time] != nil && !isSkipped
             if inProgress.contains(time) {
                 verdicts.append(.isInProgress)

@@ -96,7 +96,7 @@ extension StoreModel {
     package mutating func dryRunClaims(_ query: ClaimQuery, at now: Instant) -> ClaimDryRun {
         var trial = self
         trial.now = now
-        // Whether any node may run the job is not the store's question.
+        // A placeholder node is used, since the store does not decide which nodes may run a job.
         trial.claimContext = modified(ClaimContext()) { $0.nodes = [NodeName("")] }
         let firsts = Dictionary(grouping: trial.dropLaterStarts(), by: \.key.job)
         var result = ClaimDryRun(clock: now)
@@ -105,7 +105,7 @@ extension StoreModel {
             result.jobs[uid] = trial.dryRun(job, firsts[uid] ?? [], query.timers.contains(uid))
         }
         for pool in query.pools { result.pools[pool] = trial.use(of: PoolName(pool)) }
-        facts = trial.facts
+        facts = trial.facts  // Only the record of the data that the trial needed is kept.
         return result
     }
 
@@ -121,7 +121,7 @@ extension StoreModel {
             }
             result.starts.append(ClaimDryRun.Start(start, refusal: refusal))
         }
-        // Such a job only queues its scheduled times, which nothing refuses.
+        // A job that defers its start only queues its scheduled times, which is never refused.
         if !job.flow.defersStart {
             let due = PlannedRun(scheduledTime: now, run: RunID(""), cause: .schedule)
             result.schedule = refusal { model throws(ClaimRefusal) in

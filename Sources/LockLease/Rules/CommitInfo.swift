@@ -30,7 +30,7 @@ package struct CommitInfo {
             case .absent: existing == nil
             case .version(let version): existing?.version == version
             case .any: true
-            case .renaming: false
+            case .renaming: false  // The rename of a job is split into other edits first.
             }
         let body: [UInt8]? = if case .put(let body, _) = edit.change { body } else { nil }
         guard isExpected, existing != nil || body != nil else {
@@ -46,6 +46,7 @@ package struct CommitInfo {
             isDeleted: body == nil,
             body: body ?? [],
             digest: Hashing.digest(body ?? []),
+            // If a reopening moves the cursor before the creation time, that time moves too.
             createdAt: min(existing?.createdAt ?? at, edit.reopening?.start ?? .endOfTime),
             updatedAt: at,
             author: author

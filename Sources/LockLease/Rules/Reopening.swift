@@ -78,7 +78,7 @@ extension ClaimItem {
             let whole = TimeRange(after: skip.from, through: skip.through)
             let parts = whole.without(decided)
             guard parts != [whole] else { return [skip] }
-            return parts.map {
+            return parts.map {  // A count of 0 means that the times were not counted.
                 SkipRange(from: $0.after, through: $0.through, count: 0, reason: skip.reason)
             }
         }

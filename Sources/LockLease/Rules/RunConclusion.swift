@@ -38,7 +38,8 @@ struct RunConclusion: Equatable {
     ///   - policy: The job's settings; `nil` if nothing may follow, as for a deleted job.
     init(of report: Completion, _ facts: Facts, under policy: ClaimPolicy?) {
         end = report
-        // That attempt had work left, which neither this one nor a retry would ever reach.
+        // The handler stopped at `once` because the postponed attempt had committed. The work that
+        // that attempt postponed would never be reached, so the run fails without a retry.
         if facts.wasPostponed, report.ending.isCommittedEarlier {
             end.state = .failed
             end.ending = RunEnding(Reasons.endings.committedBeforePostponement())

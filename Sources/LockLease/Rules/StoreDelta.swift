@@ -63,7 +63,7 @@ package struct StoreDelta: Equatable {
         counters = Change(before: before.counters, after: after.counters)
     }
 
-    /// Whether the call changed nothing at all, so that nothing need be written.
+    /// Whether nothing need be written; any change would have advanced the `writes` counter.
     package var isEmpty: Bool { !counters.isChanged }
 
     /// The change in the number of timers, by job and state, in that order.
@@ -72,7 +72,7 @@ package struct StoreDelta: Equatable {
     package func timerCounts(
         from before: StoreModel
     ) -> [(job: UID, state: TimerState, change: Int64)] {
-        // Codes are counted, because hashing a state would hash its name.
+        // Each job's counts are indexed by state code, since hashing a state would hash its name.
         let zeros = [Int64](repeating: 0, count: TimerState.allCases.count)
         var counts: [UID: [Int64]] = [:]
         for entry in timers.put {

@@ -23,6 +23,7 @@ extension StoreModel {
         }
         recordBackfill(of: job.cursor, wanted.map(\.scheduledTime), isParallel: order.isParallel)
         if let name = order.id {
+            // If the job heads a chain, its times run one by one unless the order is parallel.
             var isSerial = job.cursor.flow.isSerial
             if !isSerial, !order.isParallel { isSerial = leadsChain(job.cursor) }
             let piece = BackfillRecord(

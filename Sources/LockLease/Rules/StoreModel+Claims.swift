@@ -32,6 +32,7 @@ extension StoreModel {
         defer { fullPools = [:] }
         let outcomes = items.map { item -> ClaimOutcome in
             claimContext = item.snapshot
+            // Only the item of a job with a flow has a snapshot, and only such items are limited.
             guard item.snapshot != nil else { return decide(item, for: view, &hasKilled) }
             // Shards and values must not make the commit too large; the rest is claimed later.
             guard counters.pendingStarts - startsBefore < Self.claimLimit.starts,
@@ -42,7 +43,7 @@ extension StoreModel {
             return outcome
         }
         guard outcomes.contains(where: \.isWon) else {
-            isInFlow = false
+            isInFlow = false  // `countWrite` would reset it, but nothing is written.
             return outcomes
         }
         raiseBeat(of: session)
@@ -229,6 +230,7 @@ extension StoreModel {
             require(.history(key.job, key.scheduledTime)),
             let former = runs.values.first(where: { $0.record.key.nextAttempt == key })?.record
         else { return nil }
+        // A returned attempt is always continued, a lost one only by its restart or by a shard.
         let followsLoss = cause.isShard || cause == .nodeLoss(of: former.id)
         let isContinued = former.state == .lost ? followsLoss : former.state == .returned
         return isContinued ? former.claimedAt : nil
@@ -363,8 +365,7 @@ extension StoreModel {
         return start
     }
 
-    /// Records the kill order of an open run, cancels any pending retry, and returns the run's
-    /// record.
+    /// Records the kill order of an open run, cancels any pending retry, and returns the record.
     package mutating func kill(_ order: KillOrder) -> RunRecord? {
         now = order.requestedAt
         guard let run = runs[order.run] else { return nil }

@@ -51,8 +51,7 @@ package enum StoreHistory {
     /// The reason recorded for every run that was open.
     package static let reason = Reasons.endings.storeAccepted()
 
-    /// Returns the number at which an epoch's fencing tokens, session ids and pending start ids
-    /// begin.
+    /// The number at which an epoch's fencing tokens, session ids and pending start ids begin.
     ///
     /// Numbers issued in the lost history must not be reused, or a stale holder would be mistaken
     /// for the new one.

@@ -8,10 +8,10 @@ internal import Vocabulary
 extension RunEnding {
     /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
-        // Amend only runs lost with their node or worker, not in a restore. Old records lack
-        // `details`.
+        // Amend runs lost with their node or worker, not in a restore. Old records lack `details`.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason else { return nil }
+        // The report is late if the run was lost for silence, and the silent party now reports.
         let isLateFromNode =
             reason.codes.contains(where: takeovers.contains)
             && (details == nil || unconfirmedEnd == .nodeSilent)
@@ -55,6 +55,7 @@ extension StoreModel {
         let isRetried = run.retry == nil && conclusion(of: run, report).next != nil
         let restartsAfterOutage = report.kind == .stoppedInOutage && isRetried
         if report.state == .lost, !restartsAfterOutage { return nil }
+        // A waiting next attempt is withdrawn, but only if this loss has caused it.
         if let waiting = pendingStarts(of: key.job).first(where: { $0.key == key.nextAttempt }) {
             guard waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry else { return nil }
             pending[waiting.id] = nil
@@ -79,8 +80,7 @@ extension StoreModel {
         }
     }
 
-    /// Marks the scheduled time of `run` as in progress again, if still possible; returns whether
-    /// it was.
+    /// Marks the scheduled time of `run` as in progress again; returns `false` if it is too late.
     private mutating func reopenStep(of run: RunRecord) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
@@ -127,6 +127,7 @@ extension StoreModel {
         let scheduled = members.flatMap(\.flow.followers).compactMap { self.job($0) }.filter {
             !$0.flow.isFollower
         }
+        // Assume that one has started if it accepts this loss, or the skips that followed it.
         return scheduled.flatMap(\.flow.needs).contains { need in
             members.contains { $0.uid == need.job }
                 && need.end.isMet(by: need.job == job.uid ? .lost : .skipped)

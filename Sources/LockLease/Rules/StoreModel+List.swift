@@ -27,8 +27,8 @@ extension StoreModel {
         // Each edit sees the earlier ones, and either all are applied or none.
         var staged: [ObjectKey: ObjectRecord] = [:]
         var records: [ObjectRecord] = []
-        var previous: [ObjectRecord?] = []
-        var tombstones: [Int: ObjectRecord] = [:]
+        var previous: [ObjectRecord?] = []  // What each edit's key held before it.
+        var tombstones: [Int: ObjectRecord] = [:]  // The old names of renames, by edit index.
         for edit in edits {
             let current = staged[edit.key] ?? objects[edit.key]
             let source = edit.formerKey.flatMap { staged[$0] ?? objects[$0] }

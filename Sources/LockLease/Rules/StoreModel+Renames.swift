@@ -81,7 +81,7 @@ extension StoreModel {
         to tombstone: ObjectRecord,
         from namesake: ObjectRecord?
     ) {
-        guard var left = jobs[job]?.cursor else { return }
+        guard var left = jobs[job]?.cursor else { return }  // `left` becomes the old name's cursor.
         left.uid = tombstone.uid
         left.revision = tombstone.revision
         left.policy.flow = nil

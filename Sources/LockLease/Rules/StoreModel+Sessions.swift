@@ -3,7 +3,6 @@
 package import Vocabulary
 
 extension Completion {
-    /// Creates the completion with which the store itself closes `run`.
     init(closing run: StoredRun, as state: RunState, _ ending: RunEnding) {
         self.init(run: run.record.id, fence: run.record.fence, state: state, ending: ending)
     }
@@ -119,6 +118,7 @@ extension StoreModel {
             var completion = completion
             if !run.record.state.isOpen {
                 guard let reopened = reopen(run, for: completion) else {
+                    // The run stays closed, but `reopen` may have added to its reason.
                     hasChanged = hasChanged || runs[completion.run] != run
                     let isRepeated = run.record.state == completion.state
                     return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
@@ -155,8 +155,7 @@ extension StoreModel {
 
     mutating func loseWithoutRetry(_ run: StoredRun, because reason: Reason) {
         jobs[run.record.key.job]?.cursor.open -= 1
-        // The SQL stores close all these runs in one statement, which writes only the reason's
-        // text.
+        // The SQL stores close these runs in one statement, which writes only the reason's text.
         record(Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)), of: run)
     }
 
@@ -179,7 +178,7 @@ extension StoreModel {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
-        if releasePod(of: run, report) { return (nil, false) }
+        if releasePod(of: run, report) { return (nil, false) }  // The run stays open.
         jobs[key.job]?.cursor.open -= 1
         let conclusion = conclusion(of: run, report)
         let completion = conclusion.end
@@ -230,6 +229,7 @@ extension StoreModel {
         run.record.ending = completion.ending
         run.record.finishedAt = run.record.finishedAt ?? now
         if !completion.results.isEmpty || !completion.dropped.isEmpty {
+            // Without followers, only the interpreter is stored, and the total size is irrelevant.
             let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
             run.record.values.results = completion.results.filter {
                 isFollowed || $0.key == Completion.interpreterResult

@@ -59,7 +59,7 @@ extension TimerRecord {
     /// `nil` if the timer has no group, or has ended.
     package var groupEntry: GroupEntry? {
         guard let group, state == .waiting || state == .running else { return nil }
-        let time = max(.epoch, hasStarted ? at : plan.due).unixMilliseconds
+        let time = max(.epoch, hasStarted ? at : plan.due).unixMilliseconds  // Never negative.
         let waitingRank = hasStarted && keepsTurn ? GroupEntry.keptRank : time
         return GroupEntry(
             group: TimerID(group, of: id.job),

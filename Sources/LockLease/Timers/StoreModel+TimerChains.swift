@@ -9,8 +9,8 @@ extension StoreModel {
 
     /// How many deliveries to `job` may become starts now.
     ///
-    /// One start waits while the job runs. Further deliveries stay timers, which backups keep, and
-    /// so they do while a follower is so far behind that it would soon skip starts.
+    /// One start may wait while the job runs. Further deliveries stay timers, which backups keep.
+    /// They also do so once the chain's backlog is half that at which a follower skips starts.
     mutating func roomForChains(of job: JobCursor) -> Int {
         let backlog = chain(from: job.uid).reduce(0) { $0 + pendingStarts(of: $1.uid).count }
         let own = max(1, job.capacity - job.open) - pendingStarts(of: job.uid).count
@@ -43,7 +43,7 @@ extension StoreModel {
 extension LeaseStore {
     /// Returns `step` with the body of the delivery that has started it, as the task gets it.
     ///
-    /// A step lacks a large body, and any once it was rebuilt. It is then read from its timer.
+    /// A step stores no large body, and a rebuilt step none at all; it is then read from the timer.
     func addingDelivery(to step: FlowStep, of run: RunKey) async throws(StoreError) -> FlowStep {
         guard let key = step.inputs[InputName.delivery] else { return step }
         var step = step

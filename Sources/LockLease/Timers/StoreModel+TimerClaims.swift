@@ -16,6 +16,7 @@ extension StoreModel {
         let waiting = timers(of: job.uid, .waiting).filter {
             $0.at >= claim.earliest && $0.group == nil
         }
+        // Timers in groups are not in `waiting`; they come from the groups whose turn it is.
         let turns = turns(in: claim, of: job.uid, at: now)
         let claimable = waiting.filter { claim.claimableTime(at: $0.position) <= now }
         let due = Array(merging(turns, into: claimable).prefix(max(0, claim.limit)))
@@ -32,6 +33,7 @@ extension StoreModel {
         let admission = admit(timers: candidates.count, of: job, &call)
         begin(candidates.prefix(admission.count), for: claim, of: job, on: node, admission, &call)
         endTurns(turns, of: claim, &call)
+        // Timers could start, but they wait for a worker with a newer build.
         if candidates.isEmpty, !startable.isEmpty {
             let times = startable.map { $0.groupEntry.flatMap { groupTurns[$0.group] } ?? $0.at }
             call.outcome.obstacle = .build(through: min(now, times.max() ?? now))

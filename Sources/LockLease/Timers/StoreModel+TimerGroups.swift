@@ -137,14 +137,16 @@ extension StoreModel {
             var next: Instant?
             if let first = left.first {
                 if turn.front.running + started >= groupLimit {
-                    next = now + Self.fullGroupDelay
+                    next = now + Self.fullGroupDelay  // The group is at its limit.
                 } else if let timer = timers[first.timer], timer.groupEntry != first {
-                    next = now
+                    next = now  // The claim has changed the first timer, so look again.
                 } else if first.at > now || left.count < entries.count {
+                    // The first timer is not due yet, or the group was served and goes to the back.
                     let isBlocking = first.rank == GroupEntry.keptRank && left.count > 1
                     let latest = isBlocking ? now + Self.keptTurnDelay : .endOfTime
                     next = min(max(now, first.at), latest)
                 } else {
+                    // The first timer is due but did not start; unless locked, it keeps the turn.
                     let isLocked =
                         timers[first.timer] == nil && !timerFacts.cutJobs.contains(turn.group.job)
                     next = isLocked ? now + Self.lockedGroupDelay : turn.position.at

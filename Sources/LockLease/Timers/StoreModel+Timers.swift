@@ -78,6 +78,7 @@ extension StoreModel {
             timer?.kill(kill, cancelling: cancels)
             if let timer { save(timer, &call) }
         case .purge(let state, let through, let limit):
+            // A live job's timers must be settled; those of a deleted job need only not be running.
             let mayPurge = job == nil ? state != .running : state.isSettled
             guard mayPurge else { break }
             let old = timers(of: order.job, state).prefix(limit).filter { $0.at <= through }
@@ -87,7 +88,7 @@ extension StoreModel {
             guard job != nil else { return TimerOutcome(.gone, at: now) }
             for timer in saved where timers[timer.id] == nil { restore(timer, &call) }
         }
-        // Nodes are told to check pending starts only if pool slots were freed for them.
+        // Clear the flag, so that nodes check pending starts only for freed slots or new chains.
         isInFlow = false
         if call.outcome.hasChanged || call.outcome.removed > 0 {
             countWrite(pendingStarts: call.freesPool || call.outcome.hasStartedChains)
@@ -116,8 +117,7 @@ extension StoreModel {
         return timer
     }
 
-    /// Stores `timer` if it changed, stamped with the current epoch, and updates the call's
-    /// outcome.
+    /// Stores `timer` with the current epoch if it changed, and updates the call's outcome.
     ///
     /// The outcome counts a new timer as added, and lists a waiting one that is due soon even if it
     /// is unchanged.
@@ -200,6 +200,7 @@ extension StoreModel {
             result = timer?.set(setting, at: now) ?? .created
             timer = timer ?? TimerRecord(id, setting, at: now)
         case .cancel:
+            // If another source cancelled the key before it was set, no outbox row may set it.
             let isOvertaken = timer?.isPlaceholder == true && timer?.isCancelledByOutbox == false
             result = timer?.cancel(at: now) ?? .cancelled
             timer = timer ?? TimerRecord(cancelling: id, at: now)
@@ -287,7 +288,7 @@ extension StoreModel {
     /// failed, because the old cluster may have run it after the backup.
     private mutating func restore(_ saved: TimerRecord, _ call: inout TimerCall) {
         var timer = saved
-        // This store's numbers begin anew, and what is set here must come later in its group.
+        // This store's numbers begin anew, so restored ones are made negative to come first.
         if timer.plan.sequence > 0 { timer.plan.sequence += .min }
         if let run = timer.run, run.state.isOpen {
             let reason = Reasons.endings.openInBackup()

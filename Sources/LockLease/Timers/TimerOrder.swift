@@ -1,7 +1,6 @@
 // Requests that change one job's timers, and their results.
 //
-// A delivery is a webhook request stored as a timer. A build is a numbered version of the user's
-// app.
+// A delivery is a webhook request stored as a timer. A build is a numbered version of an app.
 
 package import Vocabulary
 
@@ -34,8 +33,7 @@ package struct TimerOrder: Equatable, Sendable {
         self.action = action
     }
 
-    /// The timers that the order names; a back end loads them and guards against concurrent
-    /// changes.
+    /// The timers that the order names; a back end loads them and guards against concurrent edits.
     package var ids: [TimerID] {
         let keys: [TimerKey] =
             switch action {
@@ -48,7 +46,7 @@ package struct TimerOrder: Equatable, Sendable {
         return Set(keys).map { TimerID($0, of: job) }.sorted()
     }
 
-    /// The tokens of the order's aliases, which are the same under either key of a request.
+    /// The tokens of each ``TimerSetting/Alias``, which identify a request under either key.
     package var aliasTokens: [UInt64] {
         guard case .change(let changes, _, _) = action else { return [] }
         return changes.compactMap { change -> UInt64? in
@@ -300,8 +298,7 @@ package struct TimerClaim: Equatable, Sendable {
         }
     }
 
-    /// Returns, for the node's buckets and for the others, the time after which timers are not yet
-    /// claimable.
+    /// Returns the latest claimable due time for the node's own buckets, and for the others.
     package func probes(at now: Instant) -> [(buckets: TimerBuckets, after: Instant)] {
         [(buckets, now), (TimerBuckets.all.subtracting(buckets), now - takeoverDelay)]
             .filter { !$0.0.isEmpty }

@@ -88,7 +88,7 @@ extension TimerOrder {
     package static let needsSplitting = StoreError.tooLarge(
         "the timers do not fit one commit; send fewer in each batch"
     )
-    /// The stored bytes of large timers that a batch of changes may name.
+    /// The limit on the total stored size of the large timers that one batch changes.
     private static let changeBytes = 8 << 20
 
     /// Whether only large timers count toward ``readBytes``, so that every batch that release 0.3.0

@@ -143,8 +143,7 @@ extension LeaseStore {
         return found
     }
 
-    /// Returns the open timer runs of `tenant`, or of all if `nil`, including those of deleted
-    /// jobs.
+    /// Returns the open timer runs of `tenant`, or of all if `nil`, including deleted jobs' runs.
     ///
     /// - Complexity: One summary, and a read per job with open runs, bounded by the nodes' slots.
     package func openTimerRuns(in tenant: String?) async throws(StoreError) -> [RunRecord] {

@@ -56,7 +56,7 @@ extension TimerRecord: StoreEncodable {
             for build in [plan.build, next?.build ?? 0] { writer.put(Int64(build)) }
             writer.put(buildFallback.rawValue)
         }
-        // No refusal has an empty reason.
+        // An empty text means that there is no refusal, since a real one always has a reason.
         if let refusal { writer.put(refusal) } else if writesOutboxFlag { writer.put("") }
         if writesOutboxFlag { writer.put(isCancelledByOutbox) }
         guard writesGroups else { return }
@@ -161,7 +161,8 @@ extension ByteWriter {
         put(attempt.exit) { $0.put($1) }
         put(attempt.ending.text)
         put(attempt.kill) { $0.put($1) }
-        // Only an open attempt has keys. Earlier releases keep this list of a closed one unread.
+        // One list holds an open attempt's ledger keys, or a closed one's results, which earlier
+        // releases keep without reading them. An empty entry marks the results as incomplete.
         var results = attempt.results.map { "\($0)=\($1)" }.sorted()
         if attempt.hasIncompleteResults { results.append("") }
         put(each: attempt.state.isOpen ? attempt.ledgerKeys : results) { $0.put($1) }

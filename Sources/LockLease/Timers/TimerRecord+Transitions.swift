@@ -15,7 +15,6 @@ extension TimerRecord {
     /// The longest that a timer is postponed at a time while its own build is missing.
     private static let buildDelayLimit = Duration.seconds(300)
 
-    /// Creates a new timer from `setting`.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
         requestToken = setting.requestToken
@@ -59,6 +58,7 @@ extension TimerRecord {
         if wanted.data.group == nil {
             (wanted.data.group, wanted.sequence) = (current.data.group, current.sequence)
         }
+        // The current plan is in force if it is still to run, is running or has succeeded.
         let isInForce =
             next != nil || state == .done || [.waiting, .running].contains(state) && !isStopped
         if isInForce, wanted.due == current.due, wanted.data == current.data,
@@ -77,7 +77,7 @@ extension TimerRecord {
         } else {
             beginRound(wanted, at: now)
         }
-        // The end of a run in progress begins the next round.
+        // While a run is in progress, store one less: its end begins a round, which adds 1.
         if let own = setting.round(at: now) { round = state == .running ? own - 1 : own }
         return .replaced
     }
@@ -85,7 +85,7 @@ extension TimerRecord {
     /// Returns the original result of a repeated request; `nil` for a new request.
     func earlierResult(of change: TimerChange) -> TimerResponse.Result? {
         guard let request = change.requestToken else { return nil }
-        if remembers(~request) { return .started }
+        if remembers(~request) { return .started }  // An inverted token marks a late cancel.
         guard remembers(request) else { return nil }
         return switch change.request {
         case .set: .kept
@@ -180,6 +180,7 @@ extension TimerRecord {
     /// Ends the current run; `policy` has the job's retry settings, and `nil` forbids a retry.
     mutating func end(_ report: Completion, under policy: ClaimPolicy?, at now: Instant) {
         guard var attempt = attempts.popLast() else { return }
+        // This round's previous attempt, ignoring those that a node simply gave back.
         let previous = attempts.suffix(max(0, started - 1)).last {
             $0.state != .returned || $0.ending.isPostponement || $0.ending.isInterruption
         }
@@ -251,10 +252,10 @@ extension TimerRecord {
         attempts[index].ending = Self.shortened(ending)
         guard run?.run == report.run, state == .waiting || state == .failed, report.kind != .unknown
         else { return }
-        // Once a person has asked for a retry, only a success makes that unnecessary.
+        // A manual retry resets `losses`. After one, only a success makes another run unnecessary.
         let isRetriedByHand = state == .waiting && losses == 0
         guard report.state.isSuccessful || !isRetriedByHand && !mayHaveRun else { return }
-        if state == .waiting, !isRetriedByHand { losses -= 1 }
+        if state == .waiting, !isRetriedByHand { losses -= 1 }  // The loss no longer counts.
         end(report.afterTakeover, under: policy, at: now)
     }
 

@@ -61,7 +61,7 @@ extension LeaseStore {
         var found: [UID: TimerRecord] = [:]
         while let prefix = rest.popFirst() {
             range.after = prefix
-            let entries = try await ledger(in: range, limit: 10)
+            let entries = try await ledger(in: range, limit: 10)  // The first may be stale.
             guard let first = entries.first else { break }
             // No job that sorts before the first entry has any.
             rest = rest.drop { $0 < first.key && !first.key.hasPrefix($0) }
@@ -78,6 +78,7 @@ extension LeaseStore {
     func pruneTimerRetries() async throws(StoreError) {
         var range = LedgerRange(under: TimerRecord.retryPrefix)
         while !Task.isCancelled, let entry = try await ledger(in: range, limit: 1).first {
+            // Once a job's first entry is valid, skip to the entries of the next job.
             if let timer = try await timer(indexedBy: entry) {
                 range.after =
                     LedgerRange(under: "\(TimerRecord.retryPrefix)\(timer.id.job)/").before

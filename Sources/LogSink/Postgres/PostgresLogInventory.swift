@@ -3,8 +3,8 @@
 /// Statements on the inventory: one entry for each log, with running sums by job and by tenant.
 ///
 /// Pruning derives the inventory from `log`, so the writers of every release are counted and
-/// contend for no row. A trigger marks the entries of deleted logs. Each statement handles one
-/// batch.
+/// contend for no row. A trigger marks the entries of deleted logs as open, so that they are
+/// compared again. Each statement handles one batch. The column `kept` is a log's stored bytes.
 enum PostgresLogInventory {
     /// The number of logs compared with their entries in one transaction.
     static let page = 500
@@ -196,7 +196,7 @@ enum PostgresLogInventory {
 
     /// Records when each of the jobs `$1` next loses a log, keeping at most `$2` logs for `$3` ms.
     ///
-    /// If another client has removed all logs of a job, its entries are due at once.
+    /// A job with surplus logs is due at once (-1), as is one whose logs another client removed.
     static let schedule = """
         WITH keeping AS MATERIALIZED (
             SELECT known.*, least($2, coalesce(newest.keep_runs, 0)) AS runs,

@@ -62,6 +62,7 @@ enum PostgresLogQueries {
         )
     }
 
+    /// Decodes the chunks of `rowAndChunks`, which follow the seven columns of `fields`.
     static func chunks(_ response: Rows) -> [LogChunk] {
         response.map { row -> LogChunk? in
             guard let start = row.integer(7), let lines = row.bytes(8) else { return nil }

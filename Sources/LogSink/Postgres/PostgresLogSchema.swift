@@ -12,7 +12,7 @@ struct PostgresLogSchema {
 
     /// Selects the schema for a URL that names none: `$1`, or else the store's default schema.
     ///
-    /// Logs stay where they are. The store's schema is for a user who can create no other tables.
+    /// One that has log tables wins. The store's is for a user who can create no other tables.
     private static let defaultSchema = """
         SELECT name FROM (VALUES ($1::text, 1), ('rota', 2)) AS choice(name, place)
         LEFT JOIN pg_namespace n ON nspname = name
@@ -94,7 +94,7 @@ struct PostgresLogSchema {
             """,
             schema
         ).first?.text(0)
-        // Logs may share the schema of a store.
+        // Logs may share the schema of a store, which is recognized by its table `open_run`.
         if let names, try !has("open_run") {
             throw refusal(
                 """

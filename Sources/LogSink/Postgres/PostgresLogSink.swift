@@ -184,6 +184,7 @@ package actor PostgresLogSink: LogSink {
         }
         changedElsewhere.remove(run)
         let uncertain = unconfirmed.removeValue(forKey: run)
+        // The stored end shows whether an unanswered write applied, or another process wrote.
         if let uncertain, uncertain.layout.storedEnd == row.end {
             open[run] = uncertain
         } else if open[run]?.layout.storedEnd != row.end {

@@ -56,7 +56,7 @@ actor PostgresLogUpkeep {
         ])
         guard let settled = responses[1].first?.integer(0),
             let audited = responses[1].first?.integer(1)
-        else { return pruned }
+        else { return pruned }  // No row means that another writer has the turn.
         let round = Round(policy: policy)
         try await countOpenLogs(in: round)
         try await countNewLogs(after: settled, in: round)
@@ -100,7 +100,7 @@ actor PostgresLogUpkeep {
         while round.hasTime {
             let logs = try find(Inventory.newLogs, [.integer(last), round.now])
             guard let end = logs.last else { return }
-            let hasReachedRecentLog = settled != last
+            let hasReachedRecentLog = settled != last  // Only a recent log holds `settled` back.
             if !hasReachedRecentLog { settled = logs.prefix { !$0.isRecent }.last?.id ?? settled }
             let progress = Step.once("UPDATE log_upkeep SET settled = $1", [.integer(settled)])
             try await reconcile(logs, after: progress, in: round)

@@ -93,7 +93,7 @@ extension SQLiteLogSink {
         of runs: [RunID],
         replacing: Bool = true
     ) throws(LogError) {
-        // In SQLite, `IS NOT ?1` matches a null origin too.
+        // A `nil` origin is stored as ''. NULL means never recorded, and `IS NOT ?1` matches it.
         let former = replacing ? "NOT ?1" : "NULL"
         let sql = "UPDATE log SET origin = ?1 WHERE run = ?2 AND origin IS \(former)"
         try write {

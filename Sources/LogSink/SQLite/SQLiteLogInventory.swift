@@ -38,7 +38,7 @@ struct SQLiteLogInventory {
         return found
     }
 
-    /// Divides the size limit of `policy` among the jobs; call ``surplus(under:)`` first.
+    /// Divides the size limit among the jobs, if they exceed it; call ``surplus(under:)`` first.
     func shares(under policy: LogRetention) throws(SQLiteError) -> LogShares {
         let isOver = try connection.integer("SELECT sum(kept) FROM job_logs") > policy.totalBytes
         let sql = """
@@ -106,6 +106,8 @@ struct SQLiteLogInventory {
         """
 
     /// Selects the expired logs of due jobs; the retention of a job's newest run applies to all.
+    ///
+    /// `?1` is now, `?2` and `?3` the policy's age and count limits, and `?4` the batch size.
     private static let surplusOfDueJobs = """
         SELECT id, run FROM (
             SELECT id, run, closed_at, \(SQLiteLogTables.place(by: "has_failed")) AS place,
@@ -118,7 +120,7 @@ struct SQLiteLogInventory {
         LIMIT ?4
         """
 
-    /// Sets when each due job must next be examined; `due` becomes null for a job without logs.
+    /// Sets `due` to when a job's oldest log can next expire, or to null if the job has no logs.
     private static let reschedule = """
         UPDATE job_logs SET due =
             (SELECT min(coalesce(closed_at, ?1)) FROM log WHERE job = job_logs.job) +

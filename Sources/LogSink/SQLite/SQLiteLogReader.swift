@@ -8,7 +8,6 @@ package import Vocabulary
 /// each other (write-ahead logging). While any reader waits, the file is polled every 20 ms, once
 /// for all readers; otherwise it is not polled.
 package actor SQLiteLogReader: LogReader {
-    /// The polling interval while any reader waits.
     private static let interval = Duration.milliseconds(20)
     /// The maximum number of logs whose lengths one statement queries.
     private static let lengthsPerQuery = 500

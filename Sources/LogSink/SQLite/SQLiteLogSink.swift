@@ -99,7 +99,7 @@ package actor SQLiteLogSink: LogSink {
         let existing = try write {
             try logs.filter { try !tables.insert($0, from: origin, at: now) }
         }
-        for log in existing { try await addInSteps(log) }
+        for log in existing { try await addInSteps(log) }  // These runs had a log already.
         if let origin, !existing.isEmpty { try setOrigin(origin, of: existing.map(\.run)) }
     }
 
@@ -132,8 +132,7 @@ package actor SQLiteLogSink: LogSink {
 
     /// Advances the end of the log of `run` to `offset`, unless it is already that long.
     ///
-    /// The skipped range and the current tail become missing. This is for copying logs whose middle
-    /// was dropped.
+    /// The skipped range and the current tail become missing. This is for copying truncated logs.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``, ``LogError/closed(_:)``.
     package func skip(_ run: RunID, to offset: Int64) async throws(LogError) {

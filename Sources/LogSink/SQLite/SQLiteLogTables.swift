@@ -40,9 +40,9 @@ struct SQLiteLogTables {
             """
         var found = [(row: LogRow, chunks: [LogChunk])?](repeating: nil, count: runs.count)
         _ = try connection.query(sql, [Self.list(runs[...]), .integer(limit)]) { row in
-            let index = Int(row.integer(8))
+            let index = Int(row.integer(8))  // `wanted.key` is the index in `runs`.
             if found[index] == nil { found[index] = (LogRow(row), []) }
-            guard !row.isNull(9) else { return }
+            guard !row.isNull(9) else { return }  // No chunk was joined to this log.
             found[index]?.chunks.append(LogChunk(start: row.integer(9), packed: row.blob(10)))
         }
         var pages = [RunID: LogPage](minimumCapacity: runs.count)
@@ -104,7 +104,6 @@ struct SQLiteLogTables {
         }
     }
 
-    /// Returns the progress and results of `run`.
     func facts(of run: RunID) throws(LogError) -> RunFacts {
         let sql = "SELECT facts FROM log WHERE run = ?"
         let texts = try LogError.translating {
@@ -126,7 +125,7 @@ struct SQLiteLogTables {
     /// Reads a page of the log that `row` describes.
     func page(of row: LogRow, from offset: Int64, limit: Int) throws(SQLiteError) -> LogPage {
         var page = row.page(from: offset, limit: limit)
-        var next: Int64 = 0
+        var next: Int64 = 0  // The offset from which chunks are read next.
         if page.start > 0 {
             next = try connection.integer(
                 "SELECT max(start) FROM chunk WHERE log = ? AND start <= ?",

@@ -33,8 +33,7 @@ package enum JSON {
         return try reader.document(as: context)
     }
 
-    /// Like ``parse(_:limit:texts:as:verbatim:)``, but returns `nil` for invalid or oversized
-    /// input.
+    /// Like ``parse(_:limit:texts:as:verbatim:)``, but `nil` for invalid or oversized input.
     package static func parseIfValid(
         _ bytes: [UInt8],
         limit: Int = DocumentLimits.defaultBytes
@@ -68,8 +67,7 @@ package enum JSON {
         return ifValid { try reader.document() }
     }
 
-    /// Removes line breaks and tabs from `text` if it is JSON, where they occur only between
-    /// tokens.
+    /// Removes line breaks and tabs from `text` if it is JSON, which has them only between tokens.
     package static func oneLine(_ text: String) -> String {
         guard portable(text) != nil else { return text }
         return String(decoding: text.utf8.filter { $0 >= UInt8(ascii: " ") }, as: UTF8.self)

@@ -29,7 +29,7 @@ struct JSONReader {
 
     /// Parses the whole input; `context` says whether the root's scalars are read as strings.
     mutating func document(as context: TextFields.Place = .other) throws(DocumentError) -> Value {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
+        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }  // Skips a byte order mark.
         skipSpace()
         guard position < bytes.count else { throw DocumentError(.empty) }
         let value = try value(context)
@@ -162,6 +162,7 @@ struct JSONReader {
         guard !hasLeadingZero else { throw makeError(.leadingZero(text), at: start) }
         if context.isText || readsNumbersAsText { return .string(text) }
         if isWhole, let number = Int64(text) { return .integer(number) }
+        // An integer beyond `Int64` is out of range, unless `roundsNumbers` allows a `Double`.
         guard !isWhole || roundsNumbers, let number = Double(text), number.isFinite else {
             if isLenient { return .string(text) }
             throw makeError(.numberOutOfRange(text), at: start)

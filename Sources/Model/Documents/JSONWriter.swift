@@ -9,8 +9,7 @@ struct JSONWriter {
     private let isPretty: Bool
     private var depth = 0
 
-    /// Creates a writer; `isPretty` puts each field or item on a line, indented two spaces per
-    /// level.
+    /// With `isPretty`, each field or item is on its own line, indented two spaces per level.
     init(isPretty: Bool) {
         self.isPretty = isPretty
         bytes.reserveCapacity(96)
@@ -51,7 +50,7 @@ struct JSONWriter {
             write(&self, item)
         }
         depth -= 1
-        if items.isEmpty, isPretty { put("\n") }
+        if items.isEmpty, isPretty { put("\n") }  // Foundation puts a blank line here.
         startLine()
         put(closing)
     }

@@ -34,8 +34,7 @@ package enum YAML {
 
     /// Removes any byte order mark from the start of each document.
     ///
-    /// libyaml treats one as content unless it starts the input, which breaks files joined by
-    /// `cat`.
+    /// libyaml treats one as content unless it starts the input, which breaks concatenated files.
     private static func removingByteOrderMarks(_ bytes: [UInt8]) -> [UInt8] {
         let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
         guard bytes.contains(byteOrderMark[0]) else { return bytes }

@@ -82,8 +82,7 @@ struct YAMLEvents: ~Copyable {
         )
     }
 
-    /// Whether to report the error at the start of an unterminated construct, not where parsing
-    /// ended.
+    /// Whether to report the error where an unterminated construct starts, not where parsing ended.
     private static func blamesContext(_ message: String, _ context: String) -> Bool {
         message == "found unexpected end of stream" || context == "while scanning a simple key"
             || context == "while scanning an alias" || context == "while scanning an anchor"

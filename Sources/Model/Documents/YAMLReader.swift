@@ -33,7 +33,7 @@ struct YAMLReader: ~Copyable {
             let root = try next()
             if case .streamEnd = root.kind { return documents }
             if case .scalar("", isPlain: true) = root.kind, root.anchor == nil { continue }
-            anchors = [:]
+            anchors = [:]  // Anchors do not carry over to the next document.
             documents.append(try value(root, .other))
         }
     }

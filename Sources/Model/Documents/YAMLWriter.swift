@@ -96,6 +96,7 @@ struct YAMLWriter {
         guard let first = text.first, first.isNumber || first == "+" || first == "." else {
             return false
         }
+        // Numbers in any base, such as `0x1F` and `12:30`, and timestamps use these characters.
         return text.allSatisfy { $0.isHexDigit || ":-_+.TZtzxo ".contains($0) }
     }
 

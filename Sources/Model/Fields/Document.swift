@@ -53,6 +53,5 @@ extension Document {
 }
 
 extension Format where Content: Document {
-    /// The format that the document type defines for itself.
     package static var document: Self { Content.format }
 }

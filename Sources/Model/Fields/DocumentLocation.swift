@@ -16,7 +16,6 @@ package struct DocumentLocation {
         self.context = context
     }
 
-    /// The location as a JSON pointer.
     package var pointer: String { component.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
 
     package subscript(name: String) -> Self {

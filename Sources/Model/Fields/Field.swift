@@ -128,8 +128,7 @@ extension Field {
         modified(self) { $0.description.presence = .alternative(unless: other) }
     }
 
-    /// Returns a copy that records how the short `form` accepted by its format expands to a
-    /// mapping.
+    /// Returns a copy that records how its format's short `form` expands to a mapping.
     package func shortened(to form: ShortForm) -> Self {
         modified(self) { $0.description.shortForm = form }
     }

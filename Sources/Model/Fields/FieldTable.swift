@@ -49,8 +49,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         modified(self) { $0.rules.append(rule) }
     }
 
-    /// Returns a copy that rejects each of `names` with `advice` instead of listing the valid
-    /// fields.
+    /// Returns a copy that rejects each of `names` with `advice`, not with the valid fields.
     package func redirecting(_ names: String..., advice: (String) -> Reason) -> Self {
         var table = self
         for name in names { table.known.advice[name] = advice(name) }
@@ -154,6 +153,7 @@ package struct FieldTable<Owner: Document>: Sendable {
             let mayBeRead = isChosen || !field.description.isAlternative
             let isRequired = isChosen || field.description.presence == .required
             if let value = field.readsNull ? given[field.name] : members[field.name] {
+                // A field stays unread if another alternative won, or its condition or value fails.
                 let isRead =
                     mayBeRead && field.isRead?(members) != false
                     && field.read(value, &owner, members.location[field.name])

@@ -102,8 +102,7 @@ package struct Format<Content>: Sendable {
         Self(shape, read: read, write: write)
     }
 
-    /// Adds a `short` form, which is read where `isShort` holds and written where `shorten`
-    /// succeeds.
+    /// Adds a `short` form, read where `isShort` holds and written where `shorten` succeeds.
     package func or<Short>(
         _ short: Format<Short>,
         where isShort: @escaping @Sendable (Value) -> Bool,

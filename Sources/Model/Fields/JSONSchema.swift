@@ -56,7 +56,7 @@ package struct JSONSchema: Sendable {
         }
         var merged = Part(types: types)
         for branch in branches { merged.keywords.merge(branch.keywords) { $1 } }
-        // Unlike the other keywords, this one would hold for values of every type.
+        // Unlike the other keywords, `enum` applies to every type, so it is limited to strings.
         if let values = merged.keywords.removeValue(forKey: "enum")?.array {
             if Set(types).isSubset(of: ["string", "null"]) {
                 merged.keywords["enum"] = .array(values + (types.contains("null") ? [.null] : []))
@@ -109,7 +109,7 @@ package struct JSONSchema: Sendable {
             return Part(types: ["object"], keywords: mapping(of: fields, at: context))
         case .variants(let key, let variants):
             return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: context))
-        // Choices are never nested or named.
+        // `.data` accepts any value. The others never occur here, since `choices` unwraps them.
         case .data, .oneOf, .named, .patch: return nil
         }
     }

@@ -35,6 +35,7 @@ package struct KnownNames: Sendable {
         if let meant = namesBySynonym[plain] { return meant }
         let nearest = ordered.map { (distance: plain.editDistance(to: $0), name: $0) }
             .min { ($0.distance, $0.name) < ($1.distance, $1.name) }
+        // Allow one edit for every three characters, but at least one and at most three.
         guard let nearest, nearest.distance <= max(1, min(3, plain.count / 3)) else { return nil }
         return nearest.name
     }
@@ -54,8 +55,7 @@ package struct KnownNames: Sendable {
         )
     }
 
-    /// Returns the path of the first match for `unknownName` one level down, as in
-    /// `shell.environment`.
+    /// The path of the first match for `unknownName` one level down, as in `shell.environment`.
     private func nestedPath(of unknownName: String) -> String? {
         for outer in fields where all.contains(outer.name) {
             let inner = outer.shape.fields.first {

@@ -29,7 +29,6 @@ package struct MappingMembers<Owner: Document> {
         return value
     }
 
-    /// The raw value of the field at `path`.
     package subscript(path: PartialKeyPath<Owner>) -> Value? { self[Owner.name(of: path)] }
 
     /// Whether the field at `path` is present.
@@ -46,7 +45,6 @@ package struct MappingMembers<Owner: Document> {
         location[Owner.name(of: path)]
     }
 
-    /// Reports an error in the field at `path`.
     package func report(_ path: PartialKeyPath<Owner>, _ reason: Reason) {
         location(of: path).report(reason)
     }

@@ -31,6 +31,7 @@ extension Shape {
             guard let inner = change.object, let old = present?[name] else { continue }
             let field = fields.first { $0.name == name }
             if old.object != nil {
+                // A name that is not a field is a key of a map, and has the shape of its entries.
                 changes[name] = (field?.shape ?? .oneOf(entries)).completing(change, of: old)
             } else if let field {
                 changes[name] = .object(field.completing(inner, ofShort: old))

@@ -77,7 +77,7 @@ package enum CalendarDocument {
         return DatedCalendar(
             current: body.spec.calendar,
             eras: body.eras,
-            // An edit is older than its calendar only if the clock was ahead at the creation.
+            // The first edit can predate the creation, if the clock was ahead at the creation.
             since: min(record.createdAt, body.eras.first?.until ?? .endOfTime)
         )
     }

@@ -105,7 +105,7 @@ extension Format<UInt8> {
     fileprivate static var weekdays: Self {
         // Workday calendars begin the week on Monday.
         let names = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
-        let bits = names.indices.map { UInt8(1) << (($0 + 1) % 7) }
+        let bits = names.indices.map { UInt8(1) << (($0 + 1) % 7) }  // Bit 0 is Sunday.
         return Format<[String]>.strings(count: names.count, bytes: Limits.tagBytes)
             .described(as: .list(of: .word(names), count: names.count))
             .converted { written, location in
@@ -131,8 +131,7 @@ extension Format {
             guard let valid = texts.read(value, location).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
             guard location.require(valid.count <= capacity, tooMany) else { return nil }
-            // Uses the original list so that error indices are right; `valid` lacks rejected
-            // entries.
+            // `valid` lacks rejected entries, so the original list gives the errors their indices.
             return value.array?.enumerated().compactMap { index, item in
                 guard let text = item.string, valid.contains(text) else { return nil }
                 do throws(CalendarError) {

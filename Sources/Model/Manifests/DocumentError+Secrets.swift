@@ -11,8 +11,7 @@ extension DocumentError {
 
     /// Returns the error without its excerpt of `text`, if a nearby field holds a secret.
     ///
-    /// A password that begins with `!`, `*` or `@` is invalid YAML, and the error may reach a CI
-    /// log.
+    /// A password that begins with `!`, `*` or `@` is invalid YAML, and errors may reach a CI log.
     package func hidingSecrets(in text: [UInt8]) -> Self {
         let lines = text.split(
             separator: UInt8(ascii: "\n"),
@@ -21,6 +20,7 @@ extension DocumentError {
         )
         guard lines.indices.contains(line - 1), quotesAValue else { return self }
         // A value may be on the line below its key, and an excerpt extends to the end of the line.
+        // `near` goes upwards from the line of the error, without blank lines and comments.
         let near = lines[..<line].reversed().lazy
             .map { String(decoding: $0, as: UTF8.self) }
             .map { $0.filter { !$0.isWhitespace && !"\"'".contains($0) } }

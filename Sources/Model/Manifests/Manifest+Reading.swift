@@ -4,7 +4,7 @@ internal import Fields
 package import Vocabulary
 
 extension Manifest {
-    /// The names that a manifest of some kind may have.
+    /// The top-level field names that a manifest of any kind may have.
     package static let knownNames = Key.allCases.map(\.rawValue) + ObjectDocument.readOnlyFields
 
     /// Decodes the `item` at `pointer`, except for its spec.

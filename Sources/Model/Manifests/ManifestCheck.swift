@@ -19,8 +19,7 @@ package struct ManifestCheck {
 
     /// The errors found, in the order of the manifests.
     package private(set) var errors: [ManifestError] = []
-    /// The sorted titles (such as `job/etl`) of the objects that are referenced but have no
-    /// manifest.
+    /// The sorted titles (such as `job/etl`) of the referenced objects that have no manifest.
     package private(set) var externalReferences: [String] = []
     /// The titles of the manifests with a placeholder for a secret that only a cluster has.
     package private(set) var withHiddenSecrets: [String] = []
@@ -50,6 +49,7 @@ package struct ManifestCheck {
         at time: Instant
     ) {
         self.zones = zones
+        // A set prunes only its own objects, and a referenced object may be outside it.
         self.pruned = assignment.applySet == nil ? pruned : []
         self.assignment = assignment
         if items.count > Limits.manifestEntries {
@@ -110,7 +110,7 @@ package struct ManifestCheck {
         do throws(Problem) { try ObjectName.check(name) } catch {
             add(error, of: indices[manifest.title])
         }
-        _ = try assignment.set(of: manifest, in: nil, at: "#")
+        _ = try assignment.set(of: manifest, in: nil, at: "#")  // Throws if it names another set.
         var spec = manifest.spec(under: settings, replacing: nil)
         let hidesField = kind == .channel && !Channel.encryptedFields(in: spec).isEmpty
         let hidesUUID = kind == .job && PingUUID.text(in: spec) == PingUUID.placeholder
@@ -136,8 +136,7 @@ package struct ManifestCheck {
         }
     }
 
-    /// Records references that have no manifest; for a pruned kind they would dangle, and are
-    /// errors.
+    /// Records references that have no manifest; those of a pruned kind are errors.
     private mutating func recordExternal(_ references: [Reference], of manifest: Manifest) {
         var seen: Set<String> = []
         for reference in references where indices[reference.title] == nil {
@@ -169,6 +168,7 @@ package struct ManifestCheck {
                 return
             } catch {
                 add(error.problem, of: indices[Reference(.job, error.job).title])
+                // Leave out the faulty job, so that the next check finds the next error.
                 guard jobs.removeValue(forKey: error.job) != nil else { return }
             }
         }

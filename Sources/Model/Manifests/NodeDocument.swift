@@ -6,7 +6,6 @@ package enum NodeDocument {
     /// The reserved tenant under which node objects are stored.
     package static let tenant = "system"
 
-    /// The key of the object that holds the desired state of the node `name`.
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: tenant, kind: .node, name: name.text)
     }

@@ -58,8 +58,7 @@ package enum ObjectDocument {
         return found.flatMap { JSON.parseIfValid(Array(body[$0]))?.string }
     }
 
-    /// Returns `body` with its set replaced or removed, keeping all other fields, even unknown
-    /// ones.
+    /// Returns `body` with its set replaced or removed; all other fields stay, even unknown ones.
     package static func body(_ body: [UInt8], in applySet: String?) -> [UInt8] {
         guard var members = ifValid({ try Value(stored: body) })?.object else { return body }
         members[Manifest.Key.set.rawValue] = applySet.map(Value.string)

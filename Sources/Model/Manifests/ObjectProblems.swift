@@ -6,7 +6,7 @@ extension Problems {
     package static let objects = ObjectProblems()
 }
 
-/// The refusals that correspond to store errors.
+/// The refusals that correspond to store errors, in the notation of ``Wording``.
 package final class ObjectProblems: Catalogue {
     package let concurrentChange = PlainProblemType(
         "overtaken",

@@ -15,7 +15,7 @@ extension Problem {
             return kinds.filter { !subjects.contains(.object($0)) }.map(wouldPruneAll)
         }
         guard !kinds.isEmpty, subjects.allSatisfy({ $0 == .tenant }) else { return [] }
-        // Probably an empty folder is being applied by mistake.
+        // No manifest defines an object, so probably an empty folder was applied by mistake.
         let refusal = Problems.manifests.wouldEmptySet(applySet)
         return [refusal.at("#/items", Problems.manifests.noManifest())]
     }

@@ -40,7 +40,6 @@ package struct Reference: Hashable, Sendable {
     }
 }
 
-/// The spec of a kind of object.
 protocol ObjectSpec: NamedSpec {
     /// Every object that the spec refers to.
     var references: [Reference] { get }

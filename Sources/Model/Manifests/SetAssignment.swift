@@ -8,8 +8,7 @@ package import Vocabulary
 /// An object is in at most one set. The set's name is stored in the object's body, so it is
 /// committed, backed up and deleted with the object.
 package struct SetAssignment: Equatable, Sendable {
-    /// The set being applied; with `nil`, objects stay in their current sets unless ``takesOver``
-    /// is set.
+    /// The set being applied; with `nil`, objects keep their sets unless ``takesOver`` is set.
     package var applySet: String?
     /// Whether objects may be moved out of their current sets.
     package var takesOver = false
@@ -21,8 +20,7 @@ package struct SetAssignment: Equatable, Sendable {
 
     /// Returns the set that the manifest's object will be in, given its current set `present`.
     ///
-    /// - Throws: An error if the manifest at `pointer` names another set, or the object is in
-    ///   another.
+    /// - Throws: If the manifest at `pointer` names another set, or the object is in another.
     package func set(
         of manifest: Manifest,
         in present: String?,

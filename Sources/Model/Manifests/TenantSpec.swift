@@ -123,6 +123,7 @@ extension Format<[String: Value]> {
         return Self(.mapping(fields)) { value, location in
             let defaults = location.members(of: value, known: known)?
                 .filter { known.contains($0) && $1 != .null }
+            // The defaults are checked as the fields of a sample job; errors go to `location`.
             if let defaults, !location.context.isStored {
                 _ = JobSpec.format.read(sample.with(defaults), location)
             }

@@ -64,7 +64,7 @@ package struct User: Equatable, Sendable {
         [apps[tenant] == nil ? roles[tenant] : nil, clusterRole].compactMap(\.self).max()
     }
 
-    /// Whether the user may do anything that `other` may not.
+    /// Whether the user has a role in some tenant or app where `other` has a lower one, or none.
     package func hasRights(beyond other: Self) -> Bool {
         func exceeds(_ role: Role, in tenant: String) -> Bool {
             let isSameApp = apps[tenant] != nil && apps[tenant] == other.apps[tenant]

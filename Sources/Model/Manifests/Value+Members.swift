@@ -6,7 +6,7 @@ extension Value {
     /// Throws if this mapping, located at `pointer`, has members that are not in `known`.
     package func rejectUnknownMembers(_ known: [String], at pointer: String = "#") throws(Problem) {
         let unknown = (object ?? [:]).keys.filter { !known.contains($0) }.sorted()
-            .prefix(Problem.errorLimit + 1)
+            .prefix(Problem.errorLimit + 1)  // One extra shows that there are more errors.
         guard !unknown.isEmpty else { return }
         let errors = unknown.map { name in
             let reason = Problems.manifests.noSuchField(name.nearest(among: known))

@@ -14,7 +14,7 @@ package struct AppFilter: Hashable, Sendable {
         app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
     }
 
-    /// Whether `selector` names only selected jobs, and can match no others.
+    /// Whether `selector` has only name patterns within the app; always true without an app.
     package func covers(_ selector: JobSelector) -> Bool {
         let terms = selector.included + selector.excluded
         guard isLimited else { return true }

@@ -9,8 +9,7 @@ package struct WorkerTask: Hashable, Sendable {
     /// The oldest application build that may run this task.
     package var build = 0
     package var payload = Value.null
-    /// Whether the worker process exits if the handler ignores a cancellation beyond its grace
-    /// period.
+    /// Whether the worker process exits if the handler outlasts a cancellation's grace period.
     package var exitsIfUnresponsive = false
 
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
@@ -37,7 +36,7 @@ package struct ExecutorTask: Hashable, Sendable {
 
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
 
-    /// XXL-JOB's `jobId`, which has 31 bits.
+    /// XXL-JOB's `jobId`, which has 31 bits; a derived one has bit 30 set above 30 bits of a hash.
     package func jobID(of job: UID) -> Int { id ?? Int(StableHash(job.text).state >> 34) | 1 << 30 }
 
     /// XXL-JOB's `logId`; it has 53 bits, because JavaScript rounds longer numbers.
@@ -58,8 +57,7 @@ package struct PingTask: Hashable, Sendable {
     package var schedule: String?
     /// How late a ping may arrive.
     package var grace = Duration.seconds(3_600)
-    /// The secret at the end of the ping URL; `nil` to use the job's uid, which every reader can
-    /// see.
+    /// The secret at the end of the ping URL; `nil` to use the job's uid, which any reader can see.
     package var uuid: String?
 
     package init() {}

@@ -40,9 +40,7 @@ package enum Base64Codec {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Decodes Base64 text.
-    ///
-    /// - Returns: `nil` if `text` is not base64 from its first to its last byte.
+    /// Decodes `text`; returns `nil` unless it is Base64 from its first to its last byte.
     package static func bytes(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         guard text.count % 4 == 0 else { return nil }
         var padding = 0

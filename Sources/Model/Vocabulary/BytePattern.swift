@@ -67,7 +67,7 @@ package struct BytePattern: Equatable, Sendable {
             case .atStart: if gap.before == nil { waiting.append(position + 1) }
             case .atEnd: if gap.after == nil { waiting.append(position + 1) }
             case .atBoundary:
-                let word = ByteSet.wordBytes
+                let word = ByteSet.wordBytes  // The input's ends count as the non-word byte 0.
                 if word.contains(gap.before ?? 0) != word.contains(gap.after ?? 0) {
                     waiting.append(position + 1)
                 }

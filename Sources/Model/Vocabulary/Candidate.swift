@@ -200,9 +200,9 @@ package struct Eligibility: Equatable, Sendable {
         excludeUnlessAll { $0.isStale ? .stale : nil }
         guard requirements.isZoned else { return }
         let reporting = eligible.filter { $0.zoneData != nil }
+        // The most common release among all members is chosen, unless no eligible node has it.
         let isReleaseEligible = reporting.contains { $0.zoneData == release }
-        // Two releases may yield different scheduled times, so the remaining nodes must use just
-        // one.
+        // Two releases may yield different scheduled times, so the remaining nodes must share one.
         guard let chosen = isReleaseEligible ? release : Self.commonRelease(of: reporting) else {
             return
         }

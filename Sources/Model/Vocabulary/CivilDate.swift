@@ -17,13 +17,15 @@ package struct CivilDate: Hashable, Sendable {
     }
 
     package init(daysSinceEpoch: Int64) {
+        // Years begin in March here, so that leap days come last. An era is 400 years, or 146,097
+        // days, and 719,468 days lie between 0000-03-01 and 1970-01-01.
         let shifted = daysSinceEpoch + 719_468
         let era = shifted.floorDivided(by: 146_097)
         let dayOfEra = shifted - era * 146_097
         let yearOfEra =
             (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
         let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let marchMonth = (5 * dayOfYear + 2) / 153
+        let marchMonth = (5 * dayOfYear + 2) / 153  // 0 for March; five months have 153 days.
         day = Int(dayOfYear - (153 * marchMonth + 2) / 5 + 1)
         month = Int(marchMonth < 10 ? marchMonth + 3 : marchMonth - 9)
         year = Int(yearOfEra + era * 400) + (month <= 2 ? 1 : 0)
@@ -42,7 +44,7 @@ package struct CivilDate: Hashable, Sendable {
 
     /// 0 for Sunday to 6 for Saturday.
     package var weekday: Int {
-        Int((daysSinceEpoch + 4).floorRemainder(dividingBy: 7))
+        Int((daysSinceEpoch + 4).floorRemainder(dividingBy: 7))  // 1970-01-01 was a Thursday.
     }
 
     package static func isLeap(_ year: Int) -> Bool {

@@ -73,6 +73,7 @@ package struct CredentialURL: Equatable, Sendable {
         }
     }
 
+    /// Whether each host in the list has a numeric port or none; an IPv6 `[…]` is skipped.
     private static func areHosts(_ bytes: ArraySlice<UInt8>) -> Bool {
         bytes.split(separator: ",".byte).allSatisfy { host in
             let name = host.first == "[".byte ? host.upTo("]") : host.prefix(0)

@@ -18,6 +18,7 @@ package enum DurationText {
             rest = rest[digits.endIndex...]
             let name = rest.prefix { $0.isASCII && $0.isLetter }
             rest = rest[name.endIndex...]
+            // A hundred years have 13 digits in milliseconds, so no valid part needs more.
             guard digits.count <= 13, let count = Int64(digits),
                 let unit = units.firstIndex(where: { $0.name == name }), unit > previousUnit
             else { return nil }

@@ -7,8 +7,7 @@ package struct FlowSpec: Hashable, Sendable {
 
     /// The jobs that must have ended first, by name.
     package var after: [String: RequiredOutcome] = [:]
-    /// For a job with both a schedule and `after`, how long a due run waits for those upstream
-    /// jobs.
+    /// For a job with both a schedule and `after`, how long a due run waits for those jobs.
     package var within = defaultWait
     /// Whether this job and the jobs that follow it must finish one scheduled time before the next
     /// one starts.

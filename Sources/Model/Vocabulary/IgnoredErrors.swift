@@ -9,8 +9,7 @@
 @inlinable
 package func ifValid<Parsed>(_ parse: () throws -> Parsed?) -> Parsed? { try? parse() }
 
-/// Returns the result of `work`, or `nil` if it fails, for a caller that handles all failures
-/// alike.
+/// Returns the result of `work`, or `nil` if it fails, for a caller that treats all failures alike.
 ///
 /// The caller must treat `nil` as a failure: refuse, report the result as unknown, use a fallback,
 /// or retry later.

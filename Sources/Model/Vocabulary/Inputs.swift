@@ -87,7 +87,7 @@ package struct JobParameter: Hashable, Sendable {
         } else if value.utf8.count > Self.valueBytes || value != value.sanitized {
             return "one line of at most \(Self.valueBytes) bytes"
         }
-        let number = Double(value).flatMap { $0.isFinite ? $0 : nil }
+        let number = Double(value).flatMap { $0.isFinite ? $0 : nil }  // Also parses "0x1F".
         switch kind {
         // A shell would read 010 as eight.
         case .integer where Int64(value)?.description != value: return "a whole number"
@@ -132,8 +132,7 @@ extension JobSpec {
     /// only if it uses a parameter, a result or a timer variable.
     package func fills(_ data: TaskTemplate) -> Bool { fillsNames || data.namesInputOrTimer }
 
-    /// Parses `text` for the names that this job could fill; `nil` if it has nothing in double
-    /// braces.
+    /// Parses `text` for the names that this job could fill; `nil` if it has no `{{…}}`.
     package func possibleTemplate(in text: String) -> TaskTemplate? {
         TaskTemplate(data: text) { name in
             if let variable = RunVariable(rawValue: name) {
@@ -149,8 +148,7 @@ extension JobSpec {
         task.program?.environment.compactMapValues(template(inData:)) ?? [:]
     }
 
-    /// The environment, payload or `param` strings with double braces, whether they are filled or
-    /// not.
+    /// The environment, payload or `param` strings with double braces, whether filled or not.
     package var dataWithBraces: [FieldTemplate] {
         func data(_ field: String, _ texts: some Sequence<String>) -> [FieldTemplate] {
             texts.sorted().compactMap(possibleTemplate)
@@ -211,8 +209,7 @@ extension JobSpec {
     /// Whether any of the task's templates uses `{{json.NAME}}`, which release 0.2.0 cannot fill.
     package var hasJSONNames: Bool { taskTemplates.contains(where: \.hasJSONNames) }
 
-    /// Whether the job itself sets the input `name` to the empty string, or offers that as a
-    /// choice.
+    /// Whether the job itself sets the input `name` to the empty string, or offers that choice.
     package func offersEmptyValue(for name: String) -> Bool {
         flow.parameters.contains { own, parameter in
             name == InputName.parameter(own)

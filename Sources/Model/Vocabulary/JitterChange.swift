@@ -7,8 +7,7 @@
 package struct JitterChange: Hashable, Sendable {
     /// The delay after an edit before the new jitter takes effect.
     ///
-    /// Nodes keep claiming under the previous definition between an edit's timestamp and its
-    /// commit.
+    /// Nodes keep claiming under the old definition between an edit's timestamp and its commit.
     package static let activationDelay = Duration.seconds(60)
 
     /// The era (period of schedule history) that the edit ended, which has the old jitter.
@@ -29,6 +28,7 @@ extension Job {
     /// limited number are kept; `nil` if that limit has not been reached.
     package var uncertainThrough: Instant? {
         guard eras.count >= JobSpec.eraLimit else { return nil }
+        // An era that keeps its delays may have outlasted newer ones, so gaps may follow it.
         return (eras.first { !$0.keepsDelay } ?? eras[0]).until
     }
 

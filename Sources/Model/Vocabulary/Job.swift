@@ -53,8 +53,7 @@ package struct Era: Hashable, Sendable {
     /// Whether the era ended with an edit of the jitter, and its scheduled times keep the delays
     /// that the old jitter gave them.
     ///
-    /// It is `false` for edits by releases up to 0.3.0, which applied the new jitter to those times
-    /// too.
+    /// It is `false` for edits by releases up to 0.3.0, which gave those times the new jitter too.
     package var keepsDelay = false
 
     package init(

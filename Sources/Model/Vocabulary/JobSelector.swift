@@ -65,7 +65,8 @@ package struct JobSelector: Equatable, Sendable {
 
     package init(_ words: [String]) {
         for word in words {
-            // As from an unset variable: it must select nothing, and not everything.
+            // An unset shell variable can produce these words. They must select no job, instead of
+            // all jobs, so they are taken as name patterns.
             if ["!", "!label:", "!owner:", "owner:"].contains(word) {
                 included.append(.name(NamePattern(word)))
             } else if word.hasPrefix("!") {

@@ -30,7 +30,7 @@ extension JobSpec {
             } catch {
                 guard error == .exceeding(remaining) else { continue }
             }
-            throw .exceeding(limit)
+            throw .exceeding(limit)  // This template does not fit in the remaining bytes.
         }
     }
 }

@@ -4,7 +4,8 @@
 ///
 /// - SeeAlso: Aho, Sethi and Ullman, Compilers, 3.6: the subset construction.
 package struct LineSearch: Equatable, Sendable {
-    /// The steps that wait for the next byte, and a byte like the last one of the line.
+    /// The pattern's steps that await the next byte; `last` is "a" after a word byte, " " after
+    /// any other, and `nil` at the start of a line.
     private struct State: Hashable {
         var positions: [Int] = []
         var last: UInt8?
@@ -29,6 +30,7 @@ package struct LineSearch: Equatable, Sendable {
         let samples = groupBytes(by: pattern)
         var states = [State()]
         var rows = [State(): 0]
+        // Each pass fills one entry. A state that it finds for the first time adds a row to fill.
         while table.count < states.count * samples.count {
             guard states.count * samples.count * pattern.steps.count <= Self.workLimit else {
                 throw ValidationError(
@@ -85,6 +87,7 @@ package struct LineSearch: Equatable, Sendable {
     {
         var threads = Threads(count: pattern.steps.count)
         let gap: BytePattern.Gap = (state.last, byte == newline ? nil : byte)
+        // Step 0 is always added, because a match may begin at any byte.
         for start in state.positions + [0] where pattern.add(start, to: &threads, in: gap) {
             return nil
         }

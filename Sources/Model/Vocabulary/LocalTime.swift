@@ -13,7 +13,7 @@ package struct LocalTime: Equatable, Sendable {
         let minutes = offsetSeconds / 60
         let wall = Instant(unixSeconds: instant.unixSeconds + Int64(minutes) * 60)
         let offset = "\((abs(minutes) / 60).padded(to: 2)):\((abs(minutes) % 60).padded(to: 2))"
-        let sign = minutes < 0 ? "-" : "+"
+        let sign = minutes < 0 ? "-" : "+"  // It replaces the `Z` that ends `wall.description`.
         self.init(rfc3339: "\(wall.description.dropLast())\(sign)\(offset)", zone: zone)
     }
 

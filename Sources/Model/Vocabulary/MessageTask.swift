@@ -16,8 +16,7 @@ package struct MessageTask: Hashable, Sendable {
     package var attachment: String?
     /// A deduplication key template: a recipient gets one message per value, across all runs.
     package var key: String?
-    /// Whether the message's text is hidden from the message log and deleted once sending has
-    /// ended.
+    /// Whether the text is hidden from the message log, and deleted once sending has ended.
     package var isPrivate = false
     package var query: SQLTask?
 
@@ -30,8 +29,7 @@ package struct MessageTask: Hashable, Sendable {
 }
 
 extension String {
-    /// Whether this is one address or local user that a mailer cannot take for an option, file or
-    /// command.
+    /// Whether this is one address or local user that no mailer reads as option, file or command.
     package var isMailbox: Bool {
         (1...254).contains(utf8.count) && !hasPrefix("-") && count { $0 == "@" } <= 1
             && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "@.+-_='".contains($0)) }

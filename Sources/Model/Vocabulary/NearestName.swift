@@ -3,7 +3,7 @@
 extension String {
     /// Returns the nearest name that is at most two edits away, preferring the first in a tie.
     ///
-    /// Names no longer than the number of edits are not offered: `ab` is not near `xy`.
+    /// The longer name must be two letters longer than the distance: `ab` is not near `ax`.
     package func nearest(among names: [String]) -> String? {
         names.map { (name: $0, distance: editDistance(to: $0)) }
             .filter { $0.distance <= 2 && $0.distance < Swift.max(count, $0.name.count) - 1 }

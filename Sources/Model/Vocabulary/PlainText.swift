@@ -1,8 +1,7 @@
 // Sanitizing of untrusted text for display on a terminal.
 
 extension String {
-    /// The string with control characters replaced, so that untrusted text cannot control the
-    /// terminal.
+    /// The string with control characters replaced, so that it cannot control the terminal.
     package var sanitized: String {
         guard unicodeScalars.contains(where: \.isControl) else { return self }
         return replacingScalars { $0.isControl ? "·" : nil }

@@ -76,8 +76,7 @@ extension Problem {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
-    /// Returns a copy with error pointers rebased from `prefix` to `other`, to match the caller's
-    /// input.
+    /// Returns a copy with `prefix` replaced by `other` in its pointers, to match the input.
     package func rebased(from prefix: String, to other: String) -> Self {
         let rebased = errors.map { cause in
             guard cause.pointer.hasPrefix(prefix) else { return cause }

@@ -24,6 +24,7 @@ package enum Punycode {
 
     /// Whether `scalar` is valid in a label; one that needs normalising would name another domain.
     private static func isAllowed(_ scalar: Unicode.Scalar) -> Bool {
+        // These are valid although the tests below reject them, as punctuation or by case folding.
         if "-ßς".unicodeScalars.contains(scalar) { return true }
         let isLooseAccent =
             (0x300...0x36F).contains(scalar.value) || (0x3099...0x309A).contains(scalar.value)

@@ -43,6 +43,7 @@ package struct RunEnding: Hashable, Sendable {
         guard let note = details?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
             return nil
         }
+        // Several notes are nested pairs of `reason` and `note`; a late report is the first note.
         let first = note.values["reason"].flatMap(Reason.init(decoding:)) ?? note
         guard first.code == Reasons.endings.reportedLate.code else { return nil }
         return first.values["state"]?.string.flatMap(RunState.init)

@@ -69,8 +69,7 @@ extension JobSpec {
     package mutating func chooseAnchor(replacing former: Self?) {
         guard canBeAnchored else { return }
         if let former, former.lacksAnchor, former.schedule == schedule {
-            // The schedule already counts from the epoch, so applying an export that says so is a
-            // no-op.
+            // It already counts from the epoch, so an export that says so must change nothing.
             if rules.bounds.anchor == .epoch { rules.bounds.anchor = nil }
         } else {
             rules.bounds.anchor = rules.bounds.anchor ?? former?.rules.bounds.anchor ?? .firstDay

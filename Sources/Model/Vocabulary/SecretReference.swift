@@ -28,8 +28,7 @@ package enum SecretReference: Hashable, Sendable {
         prefixes.contains(where: text.hasPrefix)
     }
 
-    /// Parses `secret:` with a name, or `file:` with an absolute path without `..`; otherwise
-    /// `nil`.
+    /// Parses `secret:` with a name, or `file:` with an absolute path without `..`; else `nil`.
     package init?(text: String) {
         if text.hasPrefix(Self.storedPrefix) {
             let name = String(text.dropFirst(Self.storedPrefix.count))

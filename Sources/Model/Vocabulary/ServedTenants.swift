@@ -3,8 +3,7 @@
 /// A node advertises this in a tag, which members of older releases only forward.
 package struct ServedTenants: Equatable, Sendable {
     package static let tag = "rota.tenants"
-    /// The size limit for the comma-separated names, since a member and its tags must fit in a
-    /// datagram.
+    /// The size limit of the comma-separated names; a member and its tags must fit in a datagram.
     package static let byteLimit = 400
     package static let all = Self(tags: [:])
 

@@ -59,6 +59,7 @@ struct ShellStatement {
     /// The number of parentheses that the statement opens, minus those that it closes.
     var bracketBalance: Int {
         words.reduce(0) { sum, word in
+            // After a split at quotes, the pieces with even offsets are outside quotes.
             let bare = word.split(omittingEmptySubsequences: false, whereSeparator: "\"'".contains)
                 .enumerated().filter { $0.offset.isMultiple(of: 2) }.flatMap(\.element)
             return sum + bare.count { $0 == "(" } - bare.count { $0 == ")" }
@@ -92,7 +93,7 @@ struct ShellStatement {
             if character == awaitedClosers.last {
                 awaitedClosers.removeLast()
             } else if character == "(" {
-                // A parenthesis at the start of a word opens a subshell, or is literal text.
+                // Only `$(`, `=(` and nested ones join words; others open a subshell or are text.
                 if awaitedClosers.last != "'",
                     previous == "$" || previous == "=" || awaitedClosers.last == ")"
                 {

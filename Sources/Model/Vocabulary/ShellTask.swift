@@ -2,7 +2,6 @@
 
 /// A command line, program or script, run on the node in a POSIX session of its own.
 package struct ShellTask: Hashable, ProcessTask {
-    /// The ways to specify what a shell task runs.
     package enum Form: Hashable, Sendable {
         /// A line for the shell.
         case line(String)
@@ -83,6 +82,7 @@ package struct ShellTask: Hashable, ProcessTask {
 
     /// The task as it is run: a command's `#!` line is honored unless the task sets `shell`.
     package var effective: Self {
+        // The `#!` line must name another interpreter, by an absolute path and without a CR.
         guard let pasted = inlineScript, shell == Self(command: "").shell,
             pasted.interpreter != [shell],
             pasted.interpreter.first?.hasPrefix("/") == true,

@@ -5,8 +5,7 @@ extension String {
     package var shellQuoted: String {
         let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%+=:,./-_")
         if !isEmpty, allSatisfy({ plain.contains($0) }) { return self }
-        // Compare bytes, as the shell does: a quote with a combining accent is a different
-        // `Character`.
+        // Compare bytes, as the shell does: a quote with a combining accent is another `Character`.
         let bytes = Array(utf8).replacing("'".utf8, with: "'\\''".utf8)
         return "'" + String(decoding: bytes, as: UTF8.self) + "'"
     }

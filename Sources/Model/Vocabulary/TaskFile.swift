@@ -29,7 +29,6 @@ package struct TaskFile: Hashable, Sendable {
         lhs.name.utf8.elementsEqual(rhs.name.utf8) && lhs.text.utf8.elementsEqual(rhs.text.utf8)
     }
 
-    /// Whether it begins with `#!`.
     package var isExecutable: Bool { text.utf8.starts(with: "#!".utf8) }
 
     /// The program on the `#!` line, followed by the rest of that line as a single argument.

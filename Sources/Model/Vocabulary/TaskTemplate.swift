@@ -20,8 +20,7 @@ package struct TaskTemplate: Hashable, Sendable {
     /// The unrecognized names in double braces in application data, which are kept as literal text.
     package private(set) var unknownNames: [String] = []
 
-    /// Parses `text`; `extraNames` lists additional allowed names, where one that ends in a dot is
-    /// a prefix.
+    /// Parses `text`, also allowing `extraNames`, of which those that end in a dot are prefixes.
     package init(_ text: String, allowing extraNames: [String] = []) throws(ValidationError) {
         let (placeholders, rest) = Self.split(text)
         for placeholder in placeholders {
@@ -38,8 +37,7 @@ package struct TaskTemplate: Hashable, Sendable {
 
     /// Parses application data, which may use braces for other purposes.
     ///
-    /// `isKnown` receives each name without its `json.`. Returns `nil` if `text` has no names at
-    /// all.
+    /// `isKnown` receives each name without its `json.`. Returns `nil` if `text` has no names.
     package init?(data text: String, isKnown: (String) -> Bool) {
         let (placeholders, rest) = Self.split(text)
         guard !placeholders.isEmpty else { return nil }
@@ -170,8 +168,7 @@ package struct TaskTemplate: Hashable, Sendable {
         return text
     }
 
-    /// Returns `values` with the key prefix that ``filled(with:limit:escape:)`` expects for
-    /// secrets.
+    /// Returns `values` keyed as ``filled(with:limit:escape:)`` expects for secrets.
     package static func secretValues(_ values: [String: String]) -> [String: String] {
         Dictionary(uniqueKeysWithValues: values.map { (secretPrefix + $0.key, $0.value) })
     }

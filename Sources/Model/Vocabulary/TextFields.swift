@@ -32,8 +32,7 @@ package struct TextFields: Sendable {
     /// No string fields, so every value's type is inferred from its syntax.
     package static let none = Self(single: [], several: [], data: [])
 
-    /// Takes the names of fields that hold a `single` string, `several` strings, or application
-    /// `data`.
+    /// Takes the names of fields that hold a `single` string, `several` strings, or app `data`.
     package init(single: Set<String>, several: Set<String>, data: Set<String>) {
         for name in single { contexts[name] = .text }
         for name in several { contexts[name] = single.contains(name) ? .textOrTexts : .texts }

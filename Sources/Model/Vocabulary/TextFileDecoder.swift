@@ -92,14 +92,13 @@ package enum TextFileDecoder {
         return clean
     }
 
-    /// Converts `bytes` to UTF-8 if they begin with a UTF-16 byte order mark, or returns them
-    /// unchanged.
+    /// Converts `bytes` to UTF-8 if they begin with a UTF-16 byte order mark; else returns them.
     ///
     /// This is for parsers that handle lines and damage themselves, such as the iCalendar parser.
     package static func utf8(_ bytes: some Collection<UInt8>) throws(TextFileError) -> [UInt8] {
         let isBigEndian = bytes.starts(with: [0xFE, 0xFF])
         guard isBigEndian || bytes.starts(with: [0xFF, 0xFE]) else { return Array(bytes) }
-        let rest = Array(bytes.dropFirst(2))
+        let rest = Array(bytes.dropFirst(2))  // Two zero bytes after the mark suggest UTF-32.
         guard rest.count.isMultiple(of: 2), !rest.starts(with: [0, 0]) else { throw .invalidUTF16 }
         let units = stride(from: 0, to: rest.count, by: 2).map { index in
             let (first, second) = (UInt16(rest[index]), UInt16(rest[index + 1]))

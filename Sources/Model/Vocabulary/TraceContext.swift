@@ -16,9 +16,9 @@ package struct TraceContext: Hashable, Sendable {
         self.span = span
     }
 
-    /// Parses a `traceparent`, or the known fields of a later version; `nil` if the standard says
-    /// to ignore it.
+    /// Parses the known fields of any version of `traceparent`; `nil` if the standard ignores it.
     package init?(traceparent text: String) {
+        // The known fields take 55 characters. Only versions above 00 may have a dash next.
         let parts = text.prefix(56).split(separator: "-", omittingEmptySubsequences: false)
         guard parts.prefix(4).map(\.utf8.count) == [2, 32, 16, 2],
             parts.joined().allSatisfy({ "0123456789abcdef".contains($0) }),

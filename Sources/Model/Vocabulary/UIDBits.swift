@@ -50,7 +50,7 @@ package struct UIDBits: Hashable, Comparable, Sendable {
     private func digits(of quarter: Int) -> UInt64 {
         let half = quarter < 2 ? high : low
         let number = UInt32(truncatingIfNeeded: quarter & 1 == 0 ? half >> 32 : half)
-        var digits = UInt64(number.byteSwapped)
+        var digits = UInt64(number.byteSwapped)  // The next steps give each digit its own byte.
         digits = (digits | digits << 16) & 0x0000_FFFF_0000_FFFF
         digits = (digits | digits << 8) & 0x00FF_00FF_00FF_00FF
         digits = (digits >> 4 | digits << 8) & 0x0F0F_0F0F_0F0F_0F0F

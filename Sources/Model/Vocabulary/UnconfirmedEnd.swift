@@ -12,8 +12,7 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     /// The kernel has not ended all of the run's processes, as when they are blocked on a disk.
     case survivedKill = "survived-kill"
 
-    /// The note that a runner adds to the run's reason and log; `nil` if runners never report this
-    /// case.
+    /// The note that a runner adds to the run's reason and log; `nil` if no runner reports this.
     package var note: Reason? {
         switch self {
         case .nodeSilent: nil

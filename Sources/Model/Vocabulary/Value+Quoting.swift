@@ -1,8 +1,7 @@
 // Formatting of values and their locations for error messages.
 
 extension Value {
-    /// The value for an error message: a string is shortened and quoted, and a non-scalar is shown
-    /// as its kind.
+    /// The value for an error message: a string shortened and quoted, a non-scalar as its kind.
     package var forDisplay: String {
         switch self {
         case .string(let text): "\"\(text.forDisplay)\""

@@ -28,8 +28,7 @@ extension Value {
         return found?.string ?? found?.integer.map(String.init) ?? found?.bool.map(String.init)
     }
 
-    /// Returns a mapping without the members that are null, false, an empty string or an empty
-    /// list.
+    /// Returns a mapping without the members that are null, false, or an empty string or list.
     package static func sparse(_ members: [String: Value]) -> Self {
         .object(members.filter { ![.null, "", [], false].contains($1) })
     }

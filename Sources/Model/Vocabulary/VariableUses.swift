@@ -1,7 +1,6 @@
 /// The variables that a command or script may read, judging by its text alone.
 ///
-/// This is not a shell parser: it also scans quotes and comments, so it errs towards finding too
-/// many.
+/// This is not a shell parser: it also scans quotes and comments, so it may find too many.
 package struct VariableUses: Sendable {
     /// Shells and Rota set these for every task.
     private static let predefined: Set = [
@@ -110,6 +109,7 @@ package struct VariableUses: Sendable {
             found.formUnion(Self(in: String(statement.text)).expanded.filter { !own.contains($0) })
             own.formUnion(statement.assigned)
         }
+        // A name such as `date` is a program, unless it also occurs as `$date` or `${date}`.
         let called = Self.programs.filter { !text.contains("$\($0)") && !text.contains("${\($0)") }
         return found.subtracting(called).filter { !$0.hasPrefix("ROTA_") }.sorted()
     }
@@ -126,6 +126,7 @@ package struct VariableUses: Sendable {
         // Only `printenv` takes the name after a space.
         let isOperand = gap.first == UInt8(ascii: " ")
         guard isOperand == (lookup == "printenv") else { return false }
+        // A name with lowercase letters counts only in quotes.
         return !name.contains(where: \.isLowercase) || gap.contains(where: "'\"".utf8.contains)
     }
 

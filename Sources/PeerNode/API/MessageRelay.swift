@@ -29,8 +29,7 @@ struct MessageRelay: Sendable {
 
     let node: NodeContext
 
-    /// Returns the nodes that can send `message`, rotated so that each attempt begins with the
-    /// next.
+    /// Returns the nodes that can send `message`, rotated so that each attempt starts at the next.
     static func relayNodes(of message: Message, among members: [Member]) -> [Member] {
         let serving = members.filter {
             $0.role == .node && $0.state == .alive && !$0.httpAddress.isEmpty
@@ -57,6 +56,7 @@ struct MessageRelay: Sendable {
             case .tooOld: continue
             case .declined(let attempt): failure = attempt
             case .tried(var attempt):
+                // Try the next node only if this one failed by its own fault and sent nothing.
                 let isUntouched = attempt.isHostFailure && attempt.outcome != .unknown
                 attempt.isHostFailure = false
                 guard isUntouched else { return attempt }
@@ -66,8 +66,7 @@ struct MessageRelay: Sendable {
         return failure
     }
 
-    /// Forwards `delivery` and returns the outcome; `nil` if no other node can take it, so nothing
-    /// was sent.
+    /// Forwards `delivery`; returns `nil`, having sent nothing, if no other node can take it.
     func forward(_ delivery: MessageDelivery) async -> Attempt? {
         let others = node.members.filter { $0.name != node.name }
         let nodes = Self.relayNodes(of: delivery.message, among: others)

@@ -93,8 +93,7 @@ struct NodeAPI: Sendable {
         return checks.map(\.name)
     }
 
-    /// Handles the callback that ends an asynchronous run; the token in the path is its only
-    /// credential.
+    /// Handles the callback that ends an asynchronous run; the path's token is its only credential.
     private func callback(
         _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
     ) async throws -> Reply<Nothing> {
@@ -107,8 +106,7 @@ struct NodeAPI: Sendable {
         let path = request.path
         switch await node.runner.callback(path.run, token: path.token, outcome: outcome) {
         case true?: return .other(.text("noted\n"))
-        // Every wrong token gets the same response, so that callers cannot discover which runs
-        // exist.
+        // Every wrong token gets the same response, so callers cannot discover which runs exist.
         case false?: throw Problems.nodes.noSuchCallback()
         case nil:
             throw Problems.nodes.callbackRunnerSilent()
@@ -129,8 +127,7 @@ struct NodeAPI: Sendable {
         return view
     }
 
-    /// Returns one page of a log; with `wait`, it first waits for data beyond `offset` or the log's
-    /// end.
+    /// Returns a page of a log; with `wait`, it first waits for data beyond `offset` or the end.
     ///
     /// The parameter `packed` is like `limit`, but asks for a compact encoding in place of JSON.
     private func log(
@@ -199,6 +196,7 @@ struct NodeAPI: Sendable {
         let items = body["logs"]?.array
         var logs = (items ?? []).compactMap { WholeLog($0) }
         guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
+        // `runs` and `failed` are optional lists with one element per log, in the same order.
         var counts = (body["runs"]?.array ?? [])[...]
         var failures = (body["failed"]?.array ?? [])[...]
         for index in logs.indices {

@@ -5,8 +5,7 @@ internal import MemberAPI
 internal import Vocabulary
 
 extension Problem {
-    /// Converts a log error; only a missing log is not-found, as callers then stop asking this
-    /// node.
+    /// Converts a log error; only a missing log is not-found, as callers then stop asking the node.
     init(_ error: LogError) {
         switch error {
         case .noSuchLog: self = Problems.nodes.noSuchLog("\(error)")

@@ -18,8 +18,7 @@ final class LogCopier: Sendable {
     }
 
     private static let interval = Duration.seconds(1)
-    /// The page size, kept small because a page of empty lines is about fifty times larger on the
-    /// wire.
+    /// The page size; it is small because empty lines are about fifty times larger on the wire.
     private static let pageBytes = 32_768
     /// The most pages of one log sent per round, so that it does not starve the others.
     private static let pagesPerRound = 128
@@ -36,8 +35,7 @@ final class LogCopier: Sendable {
 
     private let pending = Mutex(PendingCopies())
     private let wakeUps = Mailbox<Void>()
-    /// The log retention of each timer run in progress, held until the run ends and its log is
-    /// queued.
+    /// The log retention of each timer run in progress, kept until its log is queued at its end.
     private let timerRunRetention = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let origin: NodeName
@@ -63,8 +61,7 @@ final class LogCopier: Sendable {
         self.log = log
     }
 
-    /// Starts tracking a run's log; timer runs rarely have one, so theirs is copied only after they
-    /// end.
+    /// Starts tracking a run's log; a timer run rarely has one, so it is copied only after its end.
     func track(_ order: RunOrder) {
         let grant = order.grant
         guard grant.cause.timer == nil else {
@@ -151,8 +148,7 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// Copies all output added since the last round; an unresponsive neighbour is not retried until
-    /// the next.
+    /// Copies all output added since the last round; the round ends if the neighbour is silent.
     func copyRound(to neighbour: Neighbour) async {
         let due = pending.withLock { $0.beginRound(to: neighbour.name) }
         let refused = pending.withLock { exchange(&$0.refused, with: 0) }
@@ -264,7 +260,7 @@ final class LogCopier: Sendable {
             pending.withLock {
                 if isDone { $0.copies[run] = nil } else { $0.copies[run]?.offset = end }
             }
-            if isDone || end == offset { break }
+            if isDone || end == offset { break }  // With the same end, the neighbour took nothing.
             offset = end
         }
         return true
@@ -283,7 +279,7 @@ final class LogCopier: Sendable {
         return response
     }
 
-    /// Logs when a neighbour begins to fail, and when it accepts copies again.
+    /// Logs when a neighbour begins to fail or accepts copies again; a `nil` failure is a success.
     private func record(_ failure: String?, _ neighbour: Neighbour) {
         let fails = failure != nil
         guard isFailing.withLock({ exchange(&$0, with: fails) }) != fails else { return }

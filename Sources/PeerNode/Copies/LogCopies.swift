@@ -20,8 +20,7 @@ struct LogCopies: Sendable {
 
     /// Appends a page that was read from `offset`, and returns the copy's new end offset.
     ///
-    /// A page that starts beyond the end of the copy is ignored, and its sender resumes from that
-    /// end.
+    /// A page that starts beyond the copy's end is ignored, and its sender resumes from that end.
     ///
     /// `keep` is the job's log retention, which applies within the limits for copies.
     ///
@@ -62,8 +61,7 @@ struct LogCopies: Sendable {
 
     /// Removes old copies and those beyond `totalBytes`, and returns the number removed.
     ///
-    /// `tenants` maps jobs to their tenants, so that the tenant with the most copies is pruned
-    /// first.
+    /// `tenants` maps jobs to tenants, so that the tenant with the most copies is pruned first.
     func prune(
         at now: Instant,
         totalBytes: Int64 = .max,

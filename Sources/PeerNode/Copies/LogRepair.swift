@@ -77,6 +77,7 @@ struct LogRepair: Sendable {
         holder.isLeaving.withLock { $0 = true }
         guard members().aliveNodes.contains(where: { $0.name != holder.name }) else {
             let origins = await ifAvailable { try await holder.origins() } ?? []
+            // The disk is needed if it has other nodes' logs, or own logs that would be deleted.
             var isNeeded = origins.contains { $0 != holder.name }
             if !isNeeded, !keepsDisk {
                 isNeeded = await ifAvailable { try await holder.own.heldLogs().isEmpty } == false
@@ -106,6 +107,7 @@ struct LogRepair: Sendable {
         for _ in 0..<Self.handOverAttempts where !origins.isEmpty {
             var pass = RepairPass(self)
             var left = 0
+            // This empties `origins`; those with logs left are added again for the next attempt.
             try await exchange(&origins, with: []).attemptEach { origin in
                 let candidates = HolderCandidates(for: origin, among: members())
                 let outcome = try await pass.copy(origin, to: candidates, for: .handOver)

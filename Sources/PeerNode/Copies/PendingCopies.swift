@@ -41,8 +41,7 @@ struct PendingCopies: Equatable, Sendable {
         if copies.count < limit { copies[run] = copy } else { refused += 1 }
     }
 
-    /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
-    /// 0.
+    /// Starts a round and returns the logs to copy; for a new neighbour, all restart from offset 0.
     mutating func beginRound(to neighbour: NodeName) -> [RunID: Copy] {
         dropSurplus()
         for (run, copy) in copies {

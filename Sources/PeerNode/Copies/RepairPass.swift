@@ -65,6 +65,7 @@ struct RepairPass {
         let peers = candidates.alive.filter { $0.name != repair.holder.name }
         guard !peers.isEmpty || purpose == .handOver else { return outcome }
         // A holder that is no longer a candidate does not count, since readers may not ask it.
+        // Two peers are wanted, or one if this node is stopping or is itself a candidate.
         let wanted = purpose == .handOver || peers.count < candidates.alive.count ? 1 : 2
         for (file, logs) in try await repair.holder.logs(of: origin) {
             var rest = logs[...]
@@ -122,6 +123,7 @@ struct RepairPass {
             let isOwnAndEmpty = origin == repair.holder.name && log.length.end == 0
             if purpose != .handOver, !decision.targets.isEmpty, !isOwnAndEmpty {
                 guard let record = try await repair.store.anyRun(log.run) else {
+                    // The run has no record, so stop listing its log for repairs.
                     try await repair.holder.copies?.sink.setOrigin(nil, of: [log.run])
                     continue
                 }

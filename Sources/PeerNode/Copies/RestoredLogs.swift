@@ -49,8 +49,7 @@ final class RestoredLogs: Sendable {
         return sink
     }
 
-    /// Removes old logs: after the default `keep.age`, or after their jobs' `ages` if those are
-    /// longer.
+    /// Removes logs after the default `keep.age`, or after their jobs' `ages` if those are longer.
     func prune(
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]
@@ -59,12 +58,12 @@ final class RestoredLogs: Sendable {
         try await sink.close(openedBefore: now - Retention().age)
         try await sink.extendRetention(at: now, ages: ages)
         var policy = NodeRetention().policy(at: now)
-        policy.totalBytes = .max
+        policy.totalBytes = .max  // Restored logs are never removed to free space.
         _ = try await sink.prune(policy)
     }
 
     private func add(_ log: SavedLog) async throws(LogError) {
-        // The job's limits have cut the log already.
+        // The job's limits have cut the log already, so these are high enough to have no effect.
         var keep = Retention()
         keep.runs = .max
         keep.logBytes = 1 << 40

@@ -1,7 +1,6 @@
 internal import Runner
 
-/// Collects finished runs on a busy node, so that one commit records them and one claim refills
-/// their slots.
+/// Batches runs that end on a busy node: one commit records them, one claim refills their slots.
 struct CompletionBatch {
     static let maxDelay = Duration.milliseconds(40)
 
@@ -11,13 +10,13 @@ struct CompletionBatch {
     /// The sequence number of the current batch.
     private(set) var round = 0
 
-    /// Adds `report`, and returns the delay before flushing, or `nil` if the earlier delay still
-    /// applies.
+    /// Adds `report`, and returns the delay before flushing; `nil` if the earlier one applies.
     ///
     /// `waiting` is the number of runs that are waiting for one of the node's `slots`.
     mutating func add(_ report: RunReport, waiting: Int, slots: Int) -> Duration? {
         reports.append(report)
         guard !isDue else { return nil }
+        // Wait only while the backlog could fill every slot, and until a third of them are free.
         isDue = waiting < slots || reports.count >= slots / 3
         if isDue { return .zero }
         return reports.count == 1 ? Self.maxDelay : nil

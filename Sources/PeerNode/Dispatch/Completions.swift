@@ -17,12 +17,10 @@ package actor Completions: EventLoopActor {
         /// The run's job, if the node knows it.
         var job: UID?
 
-        /// Whether other runs may be waiting for this completion, so that it is sent without a
-        /// batching delay.
+        /// Whether other runs may be waiting for this completion, so it skips the batching delay.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
 
-        /// Discards the results, marking them as too large for the store so that downstream jobs
-        /// report why.
+        /// Discards the results, and marks them as too large so that downstream jobs report why.
         fileprivate mutating func dropResults() {
             for name in completion.results.keys { completion.dropped[name] = .store }
             completion.results = [:]
@@ -173,7 +171,7 @@ package actor Completions: EventLoopActor {
                 item.dropResults()
                 kept.append(item)
             } else if error.isCausedByContent, lane == item.lane {
-                enqueue(item, in: .single(item.completion.run))
+                enqueue(item, in: .single(item.completion.run))  // Retry it in a lane of its own.
             } else {
                 kept.append(item)
                 lasting = error
@@ -228,8 +226,7 @@ package actor Completions: EventLoopActor {
             let retry = retry.map { "\($0.rawValue)" } ?? "none"
             log.info("run.ended", ["run": run, "state": ours, "retry": retry])
         case .stale(let state):
-            // The run was closed while this node was cut off, so its outcome is only added as a
-            // note.
+            // The run was closed while this node was cut off, so its outcome becomes only a note.
             log.warning(
                 "run.ended-too-late",
                 ["run": run, "ours": ours, "verdict": state.rawValue]

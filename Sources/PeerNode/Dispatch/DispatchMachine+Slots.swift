@@ -36,7 +36,7 @@ extension DispatchMachine {
         returnSlots(of: slowCalls.place(by: scheduler.fairShare))
     }
 
-    /// Forgets an open run, and frees its slot or passes its place on.
+    /// Forgets an open run and frees its slot; if it had a place instead, a queued run may get it.
     mutating func removeOpenRun(_ id: RunID) -> OpenRun? {
         guard let run = openRuns.removeValue(forKey: id) else { return nil }
         let (wasSlow, wasApproval) = (slowCalls.has(id), approvals.has(id))
@@ -55,6 +55,7 @@ extension DispatchMachine {
         return run
     }
 
+    /// Frees the slots of `runs`, which now have a place among the approvals or slow calls instead.
     private mutating func returnSlots(of runs: [RunID]) {
         for case let run? in runs.map({ openRuns[$0] }) {
             scheduler.heldSlots.add(-1, run.slot, for: run.holder)

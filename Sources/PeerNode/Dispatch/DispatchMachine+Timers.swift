@@ -26,11 +26,9 @@ package enum TimerEvent: Sendable {
 /// A timer action for the ``Dispatcher``, which must always respond to `readSummary` and `claim`.
 package enum TimerAction: Sendable {
     case readSummary
-    /// Read the job's definition, copy its settings for timers into the claim, and send the
-    /// claim to the store.
+    /// Add the timer settings of the job's definition to the claim, and send it to the store.
     case claim(UID, TimerClaim)
-    /// Read the job's open timer runs that were claimed at or before `through`, to find orphaned
-    /// ones and pending kills.
+    /// Read the job's open timer runs claimed up to `through`, to find orphans and pending kills.
     case audit(UID, through: Instant)
     case kill(KillOrder)
     /// Record in the store the end of an orphaned run, which no node is executing.
@@ -57,16 +55,15 @@ struct TimerDispatch: Sendable {
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
-    /// Each job's calls that ended without a slot, until the store has recorded them.
+    /// Each job's ended slow HTTP calls, which held no slot, until the store has recorded them.
     ///
-    /// A job claims that many fewer timers, so one whose ends the store refuses stops no other.
+    /// A job claims that many fewer timers, so if the store refuses its ends, only that job stalls.
     var unrecordedSlowCalls: [UID: Set<RunID>] = [:]
     /// The most recent claims that got no response; any runs that they won were not started.
     var unconfirmedClaims: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
     /// The store's clock in the first claim response that this process received.
     ///
-    /// An orphaned run of this session that was claimed before then counts as never started, not as
-    /// lost.
+    /// This session's orphaned runs that were claimed before then count as never started, not lost.
     var firstResponseTime = Instant.endOfTime
     var endedSessions = EndedSessions()
     /// This node's tags, which include the apps that have workers here.
@@ -152,6 +149,7 @@ extension DispatchMachine {
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             wake.map { now.monotonic + clock.duration(to: $0) },
         ]
+        // Request a wake-up unless one is already pending for that time or an earlier one.
         if let time = times.compactMap(\.self).min(),
             timers.alarm.map({ time < $0 || $0 <= now.monotonic }) ?? true
         {
@@ -199,6 +197,7 @@ extension DispatchMachine {
                 continue
             }
             let competingJobs = timers.queues.dueJobs.count(in: app) - passedOver
+            // With more due jobs than slots, each job claims a burst of timers instead of a share.
             let share = competingJobs > spare ? timers.queues.burst(of: job) : spare / competingJobs
             let opensRound = competingJobs > spare && app == nil && actions.isEmpty
             let prefersToWait = share > spare || (opensRound && isRoundEarly(free: spare))
@@ -219,7 +218,7 @@ extension DispatchMachine {
         return actions
     }
 
-    /// Whether claims for many jobs should wait, because those sent together share a transaction.
+    /// Whether to delay the first of several claims, as those sent together share a transaction.
     private func isRoundEarly(free: Int) -> Bool {
         timers.queues.isClaiming || free < timers.runs.count
     }
@@ -229,7 +228,7 @@ extension DispatchMachine {
         FairShare.forTimers(of: slots) - scheduler.heldSlots.ofTimers.total - timers.queues.reserved
     }
 
-    /// Until when a job with a backlog waits to claim as many timers as it still runs, if it does.
+    /// Until when a backlogged job delays its claim, while it has fewer free slots than open runs.
     ///
     /// One half of its slots is then refilled while the other works. Claiming each slot as it
     /// becomes free would cost a transaction for every few timers.
@@ -246,11 +245,11 @@ extension DispatchMachine {
         } == true
     }
 
-    /// Notes when each job's earliest waiting timer is due, and requests audits of the running
-    /// timers that this node should check.
+    /// Notes when each job's earliest waiting timer is due, and requests this node's audits.
     private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {
         timers.summaryCount += 1
         let isUnsure = hasUnconfirmedClaims(at: now)
+        // Recently claimed runs are audited only while a claim of this node is unconfirmed.
         let through = isUnsure ? summary.clock : summary.clock - TimerQueues.summaryInterval
         let auditsAll =
             isUnsure || !timers.hasRequestedInitialAudits

@@ -30,8 +30,7 @@ package struct DispatchMachine: Sendable {
         case held(Bool)
         /// Whether the host can start tasks, as the runner's last start or trial start has shown.
         case host(canStart: Bool)
-        /// Whether the runner process is too old to enforce this host's restrictions on tasks, and
-        /// so is given no runs.
+        /// Whether the runner is too old to enforce this host's task restrictions, so gets no runs.
         case runner(isOutdated: Bool)
         /// This node is shutting down, and stays drained regardless of the job list.
         case stopping
@@ -94,8 +93,7 @@ package struct DispatchMachine: Sendable {
     private struct Request {
         var items: [ClaimItem]
         let session: SessionID
-        /// The definitions of the claim's jobs; `nil` while they are being read and nothing has
-        /// been sent.
+        /// The definitions of the claim's jobs; `nil` while they are read, before anything is sent.
         var definitions: [UID: JobDefinition]?
         /// Whether the store may have committed an earlier attempt at this request.
         var mayHaveCommitted = false
@@ -104,7 +102,7 @@ package struct DispatchMachine: Sendable {
 
     /// The number of items at which a claim that is waiting in its lane is full.
     private static let laneBatch = 250
-    private static let unconfirmedLimit = 10_000
+    private static let unconfirmedLimit = 10_000  // Beyond this, `unconfirmedRuns` is emptied.
 
     private let me: NodeName
     /// How many runs this node takes at once.
@@ -119,8 +117,7 @@ package struct DispatchMachine: Sendable {
     var openRuns: [RunID: OpenRun] = [:]
     var slowCalls: WaitingPlaces
     var approvals = WaitingPlaces(limit: freeApprovals)
-    /// The runs requested by claims that failed, which the store may have opened although this node
-    /// never started them.
+    /// The runs of failed claims, which the store may have opened but this node never started.
     ///
     /// A run is removed if a later response grants it.
     private(set) var unconfirmedRuns: Set<RunID> = []
@@ -135,8 +132,7 @@ package struct DispatchMachine: Sendable {
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
 
-    /// Creates the machine; `seed` generates timer claim nonces, and must differ in each node
-    /// process.
+    /// `seed` generates timer claim nonces, and must differ in each node process.
     package init(
         me: NodeName,
         scheduler: SchedulerMachine,
@@ -160,7 +156,7 @@ package struct DispatchMachine: Sendable {
     private mutating func apply(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .timers(let event): return handle(event, at: now)
-        case .surveyed: return []
+        case .surveyed: return []  // Only `successors` uses this event.
         case .began: break
         case .pendingStarts(let due, _): return schedule(.pendingStarts(due), at: now)
         case .scheduler(let event):
@@ -236,8 +232,7 @@ package struct DispatchMachine: Sendable {
         recordUnconfirmed(requests[id]?.items ?? [])
         let lane = requests[id]?.lane ?? .plain
         var actions = dropWaiting(in: lane, at: now)
-        // A claim that may have been committed is kept for the retry, which must have the same
-        // items.
+        // A claim that may have committed is kept for the retry, which must have the same items.
         if requests[id]?.mayHaveCommitted == false {
             requests[id] = nil
             actions += advance(lane, at: now)
@@ -281,8 +276,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: The scheduler's actions
 
-    /// Passes `event` to the scheduler and turns its decisions into actions, recording each granted
-    /// run as open.
+    /// Passes `event` to the scheduler, opens the granted runs, and turns decisions into actions.
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         updateReservations()
         let decisions = scheduler.handle(event, at: now)
@@ -323,8 +317,7 @@ package struct DispatchMachine: Sendable {
         return actions
     }
 
-    /// Begins a claim by requesting its jobs' definitions, or resends it unchanged if it is a
-    /// retry.
+    /// Begins a claim by requesting its jobs' definitions; a retry is resent unchanged.
     private mutating func claim(_ id: RequestID, _ items: [ClaimItem], at now: Moment) -> [Action] {
         guard let session else { return schedule(.claimRefused(id), at: now) }
         // Definitions are read once per request, because a retry must have the same items.
@@ -371,6 +364,7 @@ package struct DispatchMachine: Sendable {
                 let limit = exceededLimit(for: item)
                 item.snapshot?.lateStartLimit = limit
             }
+            // Name those that get a shard each: executors, or nodes even if gossip has lost them.
             if job.spec.flow.shards == .executors {
                 item.snapshot?.nodes = job.executors.keys.sorted().map { NodeName($0) }
             } else if !job.unreachableNodes.isEmpty, let heard = item.snapshot?.nodes {
@@ -378,7 +372,7 @@ package struct DispatchMachine: Sendable {
             }
             return item
         }
-        let plain = claimable.filter { $0.snapshot == nil }
+        let plain = claimable.filter { $0.snapshot == nil }  // The others go into lanes.
         requests[id]?.items = plain
         if plain.isEmpty { requests[id] = nil }
         var actions = plain.isEmpty ? [] : [Action.claim(id, plain, request.session)]
@@ -440,8 +434,7 @@ package struct DispatchMachine: Sendable {
         return dropped + [.claim(id, next.items, next.session)]
     }
 
-    /// Returns the claims waiting in `lane` to the scheduler, because their plans would become
-    /// stale.
+    /// Returns the claims waiting in `lane` to the scheduler, since their plans would become stale.
     private mutating func dropWaiting(in lane: CommitLane, at now: Moment) -> [Action] {
         guard let queue = lanes[lane] else { return [] }
         lanes[lane] = Array(queue.prefix(1))
@@ -464,8 +457,7 @@ package struct DispatchMachine: Sendable {
         if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
     }
 
-    /// Builds the runner's order to start `grant`, and begins tracking when a conflicting run could
-    /// start.
+    /// Builds the order to start `grant`, and begins tracking when a conflicting run could start.
     mutating func order(
         _ grant: Grant,
         of job: JobDefinition,

@@ -45,8 +45,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     private let notify: @Sendable (Update) -> Void
     private var machine: DispatchMachine
     private var wakeUpTimer = WakeUpTimer()
-    /// The claim requests so far, the jobs and pending starts in them, and those lost to other
-    /// nodes.
+    /// Counts the claim requests sent, the items in them, and the items lost to other nodes.
     private(set) var claimCounts = (sent: 0, items: 0, lost: 0)
     private var ends = CompletionBatch()
     /// The source of the retries' jitter; the system's generator makes a system call each time.

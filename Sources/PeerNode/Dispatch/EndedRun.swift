@@ -65,7 +65,7 @@ extension RetryPolicy {
     /// Returns the delay before `attempt`: ``backoff``, doubled for each earlier retry up to a
     /// limit, and then randomly shortened by up to half.
     ///
-    /// A delay that cannot double is fixed.
+    /// If `backoff` equals `backoffLimit`, it is returned as it is, without jitter.
     /// `attempt` is the upcoming attempt, from 2. `chance` is a random number in `[0, 1)`.
     ///
     /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.

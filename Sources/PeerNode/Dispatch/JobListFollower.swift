@@ -67,8 +67,7 @@ struct JobListFollower: Sendable {
             switch item {
             case .put(let record):
                 switch record.key.kind {
-                // An unreadable edit removes the job, so that its previous version is no longer
-                // scheduled.
+                // An unreadable edit removes the job, so its previous version is not scheduled.
                 case .job: jobs.updateValue(parse(record, "job", JobEntry.init), forKey: record.uid)
                 case .node: await setDrain(record)
                 case .calendar: calendars.updateValue(calendar(in: record), forKey: record.key)

@@ -6,8 +6,7 @@ package struct JobSurvey: Sendable {
     /// The queried jobs, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]
     let requestedAt: Instant
-    /// The current definitions of the queried jobs and of their ``upstream`` and ``downstream``
-    /// jobs.
+    /// The current definitions of the queried, ``upstream`` and ``downstream`` jobs.
     package var definitions: [UID: JobDefinition] = [:]
     /// The ``upstream`` jobs that have an open run.
     package var running: Set<UID> = []
@@ -30,6 +29,7 @@ package struct JobSurvey: Sendable {
             return follower.spec.flow.after.contains { name, end in
                 guard let before = follower.links.after[name] else { return false }
                 if before == job { return end.isMet(by: .lost) }
+                // A job further down starts if it accepts that the job before it was skipped.
                 return later.contains(before) && end.isMet(by: .skipped)
             }
         }

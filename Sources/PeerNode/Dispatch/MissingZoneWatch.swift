@@ -16,8 +16,7 @@ package struct MissingZoneWatch: Sendable {
         return newlyMissing.sorted()
     }
 
-    /// Returns whether it is time to check for newly installed zones, and if so records `now` as
-    /// the last check.
+    /// Returns whether a check for newly installed zones is due, and if so records one at `now`.
     ///
     /// Checks are spaced out because they read files.
     package mutating func isCheckDue(at now: MonotonicInstant) -> Bool {

@@ -24,12 +24,10 @@ final class NodeHealth: Sendable {
         var untrustedSince: MonotonicInstant?
         /// Whether members and workers were last told that this node has lost its session.
         var isSessionLossPublished = false
-        /// Whether run output is no longer stored here; this flag does not make the node
-        /// ineligible.
+        /// Whether run output is no longer stored here; this does not make the node ineligible.
         var isDiskFull = false
 
-        /// Whether the node has had no trusted session for ten seconds, longer than any brief store
-        /// failure.
+        /// Whether no session has been trusted for ten seconds, longer than a brief store failure.
         func hasLostSession(at now: MonotonicInstant) -> Bool {
             untrustedSince.map { $0.duration(to: now) >= .seconds(10) } ?? false
         }

@@ -18,8 +18,7 @@ package struct PendingStartMachine: Sendable {
     package enum Action: Equatable, Sendable {
         /// Ask the store which pending starts are due, and when the next one will be.
         case fetch
-        /// Pass the scheduler the claimable starts, and the number of waiting starts for each
-        /// job.
+        /// Pass the scheduler the claimable starts, and each job's number of waiting starts.
         case publish([PendingStart], waiting: [UID: Int] = [:])
         case wake(at: MonotonicInstant)
     }
@@ -32,11 +31,9 @@ package struct PendingStartMachine: Sendable {
     /// How many pending starts of each job are asked for at once.
     package static let limit = 250
     private static let pauseAfterFailure = Duration.milliseconds(200)
-    /// The poll interval after a truncated response; the rest appears as these pending starts are
-    /// handled.
+    /// The poll interval after a truncated response; the rest appears as starts are handled.
     private static let pauseAfterTruncation = Duration.seconds(1)
-    /// The longest poll interval while pending starts wait, since nothing reports a jump of the
-    /// store's clock.
+    /// The longest poll interval while starts wait, as nothing reports a jump of the store's clock.
     private static let longestPause = Duration.seconds(10)
 
     private var phase = Phase.idle(alarm: nil)

@@ -82,8 +82,7 @@ package struct StoreWatch: Sendable {
         }
     }
 
-    /// Returns the store's next pulse: immediately on the first call, and sooner while this node is
-    /// behind.
+    /// Returns the store's next pulse: at once on the first call, and sooner while the node lags.
     private func next(
         after last: StorePulse?,
         behindSince: MonotonicInstant?,
@@ -92,8 +91,7 @@ package struct StoreWatch: Sendable {
         guard let last else { return try await store.pulse() }
         var limit = Self.timeout
         if let behindSince {
-            // Poll soon enough to catch what gossip has not delivered in time, but not for every
-            // edit.
+            // Poll soon enough to catch what gossip has not delivered in time, but not per edit.
             let left = Self.gossipTimeout - behindSince.duration(to: SystemClock.monotonic)
             limit = max(Self.interval, min(limit, left))
         }
@@ -123,6 +121,7 @@ package struct StoreWatch: Sendable {
         guard local != head else { return nil }
         let now = SystemClock.monotonic
         var lag = known ?? ReplicationLag(head: head, since: now)
+        // The replica has reached the position it lacked, so time the newer lag from now.
         if local.revision >= lag.head.revision, head.revision > local.revision {
             lag = ReplicationLag(head: head, since: now)
         }

@@ -22,10 +22,10 @@ struct SuccessorForecast: Sendable {
         let isSerial: Bool
         /// The time at which all upstream jobs were seen idle; `nil` if one has been active since.
         var idleAt: Instant?
-        /// Whether the previous survey found an active job, so the chain may just be between two
-        /// jobs.
+        /// Whether the previous survey found an active job, so the chain may be between two jobs.
         var wasBusy = false
 
+        /// Fails unless the chain has exactly one first job, which is known and has no webhook.
         init?(before job: UID, in survey: JobSurvey) {
             let jobs = survey.upstream(of: [job])
             let firsts = jobs.filter { survey.definitions[$0]?.spec.isFollower != true }
@@ -56,6 +56,7 @@ struct SuccessorForecast: Sendable {
         case chain
 
         init(of cause: Cause, _ spec: JobSpec, in chain: Chain?, hasFollowers: Bool) {
+            // A follower whose chain is unknown is assumed to be serial.
             let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
             let mayOverlap = spec.overlap == .allow(limit: nil) && !isSerial
             if case .approval = spec.task {
@@ -82,8 +83,7 @@ struct SuccessorForecast: Sendable {
         /// The time up to which the job's scheduled times were run or skipped when this run began.
         let cursorAtStart: Instant
         var successorAt: Instant
-        /// The runs to exclude; `nil` for an adopted run until its possibly edited job has been
-        /// read.
+        /// The runs to exclude; `nil` for an adopted run until its possibly edited job is read.
         var exclusion: Exclusion?
         /// The job's revision at the last survey.
         var revision: Revision?
@@ -105,8 +105,7 @@ struct SuccessorForecast: Sendable {
     /// Just after such a run has begun here, `waiting` may still count it. This set keeps the run
     /// from being mistaken for its own successor.
     private var due: Set<RunKey> = []
-    /// The jobs that head a chain and have just started here, to be surveyed once the claim's
-    /// response has been handled.
+    /// The first jobs of chains that have just started here, to survey after the claim's response.
     ///
     /// They have no upstream runs to look up, so their survey does not query the store.
     private var unsurveyed: Set<UID> = []
@@ -135,8 +134,7 @@ struct SuccessorForecast: Sendable {
 
     mutating func remove(_ run: RunID) { entries[run] = nil }
 
-    /// Handles `event` after the scheduler has, and returns the runner updates and surveys to
-    /// perform.
+    /// Handles `event` after the scheduler has, and returns the runner updates and surveys.
     mutating func handle(
         _ event: DispatchMachine.Event,
         by scheduler: inout SchedulerMachine,
@@ -178,8 +176,7 @@ struct SuccessorForecast: Sendable {
         }
     }
 
-    /// Requests a survey of jobs that may have been edited, or whose forecast depends on their
-    /// chain.
+    /// Requests a survey of jobs that may have been edited, or whose forecast depends on a chain.
     private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [Action] {
         let open = entries.values.filter { entry in
             scheduler.knownRevision(of: entry.grant.key.job) != entry.revision
@@ -240,8 +237,7 @@ struct SuccessorForecast: Sendable {
         return Entry(grant: order.grant, cursorAtStart: cursor, successorAt: order.successorAt)
     }
 
-    /// Returns when a successor could begin; `nil` if data is missing, as just after the node
-    /// starts.
+    /// Returns when a successor could begin; `nil` if data is missing, as just after startup.
     private func forecast(
         for entry: Entry,
         _ scheduler: inout SchedulerMachine,
@@ -259,6 +255,7 @@ struct SuccessorForecast: Sendable {
             guard let chain = entry.chain, let idleAt = chain.idleAt, !chain.wasBusy else {
                 return .epoch
             }
+            // The first job may have claimed times since the chain was seen idle, so those count.
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
             let latest = max(key.scheduledTime, decided)
             next = scheduler.nextStart(of: chain.first, after: latest, at: now)
@@ -272,6 +269,7 @@ struct SuccessorForecast: Sendable {
             next = scheduler.nextStart(of: key.job, after: decided, at: now)
         }
         guard let waiting else { return nil }
+        // A waiting start of the job could begin at once, unless it is this run's own.
         return waiting[key.job] == nil || due.contains(key) ? next : .epoch
     }
 }

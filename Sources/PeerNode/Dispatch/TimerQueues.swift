@@ -25,8 +25,7 @@ struct TimerQueues: Sendable {
         var skipped: (through: Instant, build: Int)?
         /// What limited the last claim, such as a full pool, and until when not to claim again.
         var hold: (obstacle: TimerOutcome.Obstacle?, until: Instant)?
-        /// The claim size, reduced under a pool or quota, where most of a full claim would be read
-        /// in vain.
+        /// The claim size, reduced under a pool or quota, which would refuse most of a full claim.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
         /// The pools and quotas in which runs have ended since the claim was sent.
@@ -199,7 +198,7 @@ struct TimerQueues: Sendable {
         var queue = queues[job] ?? Queue()
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
-        // If an edit has removed the job's limit, the timers that wait in groups have none.
+        // Claim grouped timers without a limit, unless the job's own `groupLimit` replaces this.
         if queue.hasGroups { claim.groupLimit = .max }
         claim.takeoverDelay = claim.buckets.isEmpty ? Self.bucketlessStealDelay : Self.stealDelay
         claim.earliest = queue.lowerBound ?? clock(at: now) - Self.summaryInterval * 2
@@ -234,7 +233,7 @@ struct TimerQueues: Sendable {
         let hasBacklog = queue.worker == nil && outcome.grants.count == sent.claim.limit
         queue.batchDeadline = hasBacklog ? outcome.clock + CompletionBatch.maxDelay : nil
         queue.lastGrantCount = outcome.grants.count
-        // A claim before the first timer is due says nothing about how many are then.
+        // Winning fewer than the limit leaves none; winning none may only mean it was too early.
         if case let won = outcome.grants.count, won > 0 {
             queue.expected = won < sent.claim.limit ? 0 : max(won, queue.expected - won)
         }

@@ -8,8 +8,7 @@ package struct ZoneDataWatch: Sendable {
     /// The tag in which every node reports its release.
     package static let tag = NodeTags.zoneData
 
-    /// How long a new release must be present before use, since a package replaces files one by
-    /// one.
+    /// How long a new release must be present before use, as a package replaces files one by one.
     private static let settleTime = Duration.seconds(3)
 
     /// The release that this node uses to evaluate schedules.

@@ -38,7 +38,6 @@ enum RunnerCommand {
         ]
     )
 
-    /// The command line of a runner.
     static func arguments(for settings: NodeSettings, log: DaemonLog) -> [String] {
         [
             "rota-node", name, "--name", settings.member.name.text,

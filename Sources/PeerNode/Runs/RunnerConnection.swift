@@ -127,6 +127,7 @@ package actor RunnerConnection: EventLoopActor {
         if let why = SecretMask.refusal(of: order.secrets.values.values) {
             return fail(order, .relaying(why))
         }
+        // See `runnerProtocolVersions` for what each version of the runner supports.
         if order.spec.flow.outageGrace != .zero, runner.version < 4 {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
         }
@@ -384,7 +385,7 @@ package actor RunnerConnection: EventLoopActor {
         }
         sendDeferredRequests()
         guard queue.capacity <= 0 else { return }
-        send(.ping(replies.add(.pingAfterOrders)))
+        send(.ping(replies.add(.pingAfterOrders)))  // Its reply lets more orders be sent.
     }
 
     // MARK: A runner of an older release

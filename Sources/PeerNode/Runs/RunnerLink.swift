@@ -15,7 +15,6 @@ enum RunnerLink {
     /// The node is shutting down; no phase follows.
     case closed
 
-    /// The channel, in any phase that has one.
     var channel: LineChannel? {
         switch self {
         case .handshake(let channel, _), .ready(let channel), .replacing(let channel): channel

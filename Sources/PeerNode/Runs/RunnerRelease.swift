@@ -19,7 +19,7 @@ struct RunnerRelease {
     var isOlder: Bool { version < runnerProtocolVersions.newest }
     var supportsFlows: Bool { version >= 2 }
 
-    /// Records which host rule file the runner reads; a graver mismatch is kept.
+    /// Records that the runner reads another rule file, unless it already cannot isolate tenants.
     mutating func record(ruleFile path: String, expecting expected: String) {
         guard path != expected, mismatch?.isolatesTenants != false else { return }
         mismatch = .otherRule(path: path)

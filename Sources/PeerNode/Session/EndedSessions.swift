@@ -6,8 +6,7 @@ struct EndedSessions: Equatable, Sendable {
 
     func contains(_ session: SessionID) -> Bool { firstSeen[session] != nil }
 
-    /// Returns the time since `session` was first queried, a lower bound on the time since it
-    /// ended.
+    /// Returns the time since `session` was first queried; it ended at least that long ago.
     mutating func age(of session: SessionID, at now: MonotonicInstant) -> Duration {
         if let since = firstSeen[session] { return since.duration(to: now) }
         firstSeen = firstSeen.filter { $1.duration(to: now) < FlowSpec.outageGraceLimit * 2 }

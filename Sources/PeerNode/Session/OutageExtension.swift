@@ -50,10 +50,10 @@ struct OutageExtension: Equatable, Sendable {
     /// The list stays as it is during an extension, which a peer that is new has not promised.
     mutating func record(live: [SessionID: NodeName]) -> PeerList? {
         peers.merge(live) { $1 }
-        guard safeFrom == renewedAt else { return nil }
+        guard safeFrom == renewedAt else { return nil }  // They differ during an extension.
         let wanted = Set(live.keys)
         guard writing == nil, stored != wanted || isListInDoubt else {
-            if writing == nil { peers = live }
+            if writing == nil { peers = live }  // The stored list is current.
             return nil
         }
         writing = wanted

@@ -52,7 +52,7 @@ struct SessionFile {
         let holder = ProcessTable.entry(of: Int32(truncatingIfNeeded: processID))
         let isGone =
             holder.map { $0.isZombie || $0.startTime != UInt64(clamping: startTime) } ?? true
-        // After a reboot the process is gone too, but not if this is a copy on another machine.
+        // Another boot ID on the same hardware means a reboot; on other hardware this is a copy.
         let machine = BootIdentity.hardware
         let isRebooted = !machine.isEmpty && value["machine"]?.string == machine
         guard isOfThisBoot ? isGone : isRebooted else { return nil }

@@ -41,8 +41,7 @@ package struct SessionMachine: Equatable, Sendable {
         case renewed(SessionID, sentAt: MonotonicInstant)
         case renewFailed(SessionID, isLost: Bool)
         case observed([SessionView])
-        /// Asks for an immediate renewal, because data that a renewal returns, such as kill orders,
-        /// has changed.
+        /// Asks for an immediate renewal, because its response has news, such as kill orders.
         case renewNow
         /// The store has answered, but has lost writes; a person may accept it at any time.
         case storeRejected
@@ -322,6 +321,7 @@ package struct SessionMachine: Equatable, Sendable {
                 if view.openRuns > 0, ours != nil { actions.append(.takeOver(view.id)) }
                 continue
             }
+            // The silence starts over unless this node can write and has read without a long gap.
             let isWatched = isWritable && gap <= settings.observationInterval * 2 + view.term / 2
             if !isWatched || observations[view.id]?.beat != view.beat {
                 observations[view.id] = Observation(beat: view.beat, since: now)
@@ -371,7 +371,7 @@ extension SessionMachine {
 
     private mutating func askPeersIfDue(for ours: SessionID, at now: MonotonicInstant) -> [Action] {
         guard let due = nextQuestion(after: now), due <= now else { return [] }
-        let before = outage?.until
+        let before = outage?.until  // `ask` extends it at once if there are no peers to ask.
         let questions = (outage?.ask(at: now) ?? []).map {
             Action.ask($0, OutageQuestion(of: ours, at: now))
         }
@@ -385,6 +385,7 @@ extension SessionMachine {
         as ours: SessionID,
         at now: MonotonicInstant
     ) -> [Action] {
+        // The store counts as lost once a renewal is unconfirmed for 1/25 term (0.4 s by default).
         if let unrenewedSince, unrenewedSince.duration(to: now) >= settings.term / 25 {
             confirmedOutageAt = now
         }
@@ -404,8 +405,7 @@ package struct SessionSettings: Equatable, Sendable {
     /// For how many terms a session must have stood still before others may take its runs over.
     static let takeoverTerms = 1.2
 
-    /// How long a session may go without a renewal (default 10 s); other nodes expire it after 1.2
-    /// times as long.
+    /// How long a session may go unrenewed (default 10 s); others expire it after 1.2 terms.
     package var term = Duration.seconds(10)
     /// How often other nodes' sessions are checked, which needs only a read; default 1 s.
     package var observationInterval = Duration.seconds(1)

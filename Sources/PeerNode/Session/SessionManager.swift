@@ -92,6 +92,7 @@ actor SessionManager: EventLoopActor {
         return found
     }
 
+    /// For how long the runs of `dead` have been free to take over; negative if not yet.
     private func takeoverAge(of dead: SessionID) async throws(StoreError) -> Duration {
         let list = try await store.peerList(of: dead)
         return machine.takeoverAge(of: dead, with: list, at: SystemClock.monotonic)
@@ -176,6 +177,7 @@ actor SessionManager: EventLoopActor {
         let open = try await store.openRuns(of: dead)
         let due = Dictionary(grouping: open.filter { $0.values.outageGrace <= age }, by: \.key.job)
         let outcomes = await BatchSplit(due.keys.sorted()).finish { jobs throws(StoreError) in
+            // The store takes over every run not spared, so spare all but the due ones of `jobs`.
             let spared = Set(open.map(\.id)).subtracting(jobs.flatMap { due[$0] ?? [] }.map(\.id))
             let limit = Self.takeoverBatch
             while true {

@@ -30,6 +30,7 @@ struct TakeoverRule: Equatable, Sendable {
     ) -> Duration {
         let age = ended.age(of: dead, at: now)
         guard let list else { return age }
+        // A node that owned `dead` itself counts as being on its list of peers.
         let isOnList = !ownSessions.isDisjoint(with: list.sessions.union([dead]))
         guard isOnList else {
             // An extension needed no promise from this node, so wait out the longest possible one.

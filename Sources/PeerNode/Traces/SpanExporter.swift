@@ -121,8 +121,7 @@ final class SpanExporter: Sendable {
         exportTask.request(())
     }
 
-    /// Returns the next spans and the number of queue items they cover, including runs without a
-    /// record.
+    /// The next spans, and how many queue items they cover, including runs without a record.
     private func nextBatch() async throws -> (spans: [RunSpan], count: Int) {
         let items = state.withLock { Array($0.queue.prefix(Self.batchLimit)) }
         var spans: [RunSpan] = []
@@ -131,8 +130,7 @@ final class SpanExporter: Sendable {
             case .span(let span): spans.append(span)
             case .unread(let run):
                 guard let span = try await span(of: run) else { continue }
-                // Cache the span, so that retries against an unavailable collector do not reread
-                // the store.
+                // Cache the span, so that retries after a failed delivery do not reread the store.
                 state.withLock { $0.queue[index] = .span(span) }
                 spans.append(span)
             }
@@ -151,8 +149,7 @@ final class SpanExporter: Sendable {
         } catch StoreError.corrupt { return nil }
     }
 
-    /// Sends `spans`, and returns how many the collector accepted, or `nil` if they should be
-    /// retried.
+    /// Sends `spans`, and returns how many were accepted, or `nil` if they should be retried.
     private func deliver(_ spans: [RunSpan]) async throws -> Int? {
         guard !spans.isEmpty else { return 0 }
         let response = try await send(JSON.bytes(SpanDocument.value(of: spans)))
@@ -180,7 +177,8 @@ extension FinishOutcome {
     func closesSpan(after completion: Completion) -> Bool {
         switch self {
         case .recorded: true
-        // The master that receives an approval's decision ends its run, and masters send no spans.
+        // A master may have ended the run already, on an approval's decision. Masters send no
+        // spans, so this node still has to.
         case .stale(let state): !state.isOpen && state != .lost && completion.state != .lost
         case .noSuchRun: false
         }

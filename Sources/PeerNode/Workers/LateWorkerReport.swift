@@ -16,7 +16,7 @@ enum LateWorkerReport {
     case refused
 
     init(_ item: WorkReport.Item, from worker: WorkerID, of run: RunRecord, _ spec: JobSpec) {
-        // A node or runner that died has taken the results in earlier output with it.
+        // The record has the results of earlier output only if its node and runner did not die.
         let hasEarlierResults =
             run.ending.unconfirmedEnd == .handlerSilent
             && run.ending.reason?.codes.first != Reasons.endings.runnerEnded.code

@@ -71,7 +71,7 @@ final class WorkRoutes: Sendable {
         // Opened first, so that the claim overlaps with the runner's work. If it is refused, the
         // worker gets no offers, and learns the reason from its next poll.
         var pending: PollBody?
-        // Waiting for offers delays the runs that ask to begin, which must not be the greater part.
+        // Waiting for offers delays runs that ask to start; skip it if they outnumber free slots.
         if let poll, report.items.count(where: \.asksToStart) <= poll.slots.free {
             pending = await ifSuccessful {
                 try await node.broker.open(poll, for: WorkPoll.longestWaitInReport)
@@ -88,7 +88,7 @@ final class WorkRoutes: Sendable {
                 } else {
                     response.runs[item.run.text] = WorkResponse.refusal
                 }
-            } catch { break }
+            } catch { break }  // The store has failed; the worker repeats the unanswered items.
         }
         await withTaskGroup { group in
             for (owner, items) in itemsByOwner {
@@ -215,7 +215,7 @@ final class WorkRoutes: Sendable {
         return LiveWorkers(
             // Nodes of earlier releases answer with the workers of all apps.
             reports.filter { $0.app == app },
-            isPartial: pages.count <= others.count,
+            isPartial: pages.count <= others.count,  // A complete result has one page per node.
             isStarting: pages.contains { $0["starting"] == true }
         )
     }

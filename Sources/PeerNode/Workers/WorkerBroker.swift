@@ -43,7 +43,6 @@ actor WorkerBroker: EventLoopActor {
         self.tagsChanged = tagsChanged
     }
 
-    /// Sets the dispatcher that is told of the workers' free slots from now on.
     func reportSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
 
     /// Sets the served tenants; the workers of other tenants are redirected to other nodes.

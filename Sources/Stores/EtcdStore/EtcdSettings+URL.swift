@@ -92,8 +92,7 @@ extension EtcdSettings {
         return endpoints
     }
 
-    /// Validates a key prefix: one word or a path of words; two stores must not be nested in each
-    /// other.
+    /// Validates a key prefix, a word or a path of words; two stores must not be nested.
     private static func prefix(_ text: Substring) throws(StoreError) -> String {
         let segments = text.split(separator: "/", omittingEmptySubsequences: false)
         let isValid = segments.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy(isNameByte) }

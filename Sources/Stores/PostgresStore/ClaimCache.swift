@@ -91,6 +91,7 @@ struct ClaimCache {
         }
         let tenants = slice.model.tenants
         guard tenants.isDisjoint(with: limitedTenants) else { return nil }
+        // The write fails if one of the tenants has been given a run quota meanwhile.
         slice.guards = [Step(Self.requireNone, [.texts(tenants.map(RunQuota.key))])]
         return slice
     }

@@ -6,8 +6,7 @@ internal import Vocabulary
 
 /// Identifies the server and tables that a connection has reached.
 struct ServerIdentity: Equatable, Sendable {
-    /// A fingerprint that changes on a restart, a failover, or a restore of the server, database
-    /// or tables.
+    /// A value that changes on a restart, failover, or restore of the server, database or tables.
     let fingerprint: String
     /// The first half of this store's advisory lock keys: the schema's OID.
     let lockSpace: Int64

@@ -100,8 +100,7 @@ final class ConnectionState: Sendable {
             if server != nil { settings.createsStore = false }
             let setup = try ConnectionSetup(url, settings, until: deadline)
             let found = try setup.identify()
-            // Check the write count too: a machine restored from a live snapshot keeps its
-            // identity.
+            // A machine restored from a live snapshot keeps its identity, so check the writes too.
             if try setup.writes() < writes || !server.isNil(or: found) {
                 suspend(
                     "the server at \(setup.connection.endpoint) was restarted, restored or replaced"
@@ -121,8 +120,7 @@ final class ConnectionState: Sendable {
 
     /// Throws if this member already has a connection and the database user is near its limit.
     ///
-    /// Three connections are reserved for processes that have none: a master, a runner, and a log
-    /// reader.
+    /// Three connections are reserved for processes without one: a master, runner and log reader.
     func requireSpareConnections(
         beside connection: Connection,
         until deadline: Connection.Deadline

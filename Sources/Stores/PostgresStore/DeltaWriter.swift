@@ -202,12 +202,14 @@ struct DeltaWriter {
             """
     }()
 
+    /// SQL for a late report, which replaces the end of a run that must still be `lost`.
     private static let replaceLoss = """
         UPDATE closed_run SET state=CASE WHEN closed_run.state='lost' THEN v.state END,
         exit_kind=v.exit_kind, exit=v.exit, retry=v.retry
         FROM unnest($1::run_end[]) AS v WHERE closed_run.id=v.id
         """
 
+    /// SQL that joins each run's start, end and kill order; `putRunDetails` fills in `given`.
     private static let restoreRun: String = {
         let columns = StoredRun.postgresColumns.names()
         return """
@@ -338,7 +340,7 @@ struct DeltaWriter {
         delta.counters.after.startPulse - delta.counters.before.startPulse
     }
 
-    /// The increments of the columns `writes`, `pendingStarts` and `kills`.
+    /// The increments of the columns `writes`, `triggers` (pending starts) and `kills`.
     private var counts: [Parameter] {
         let (old, new) = (delta.counters.before, delta.counters.after)
         let kills = new.killPulse - old.killPulse
@@ -376,8 +378,7 @@ struct DeltaWriter {
             if !session.view.isLive {
                 add(Self.endSession, [.integer(entry.key), .instant(session.endedAt)])
             }
-            // Renewals raise the heartbeat counter concurrently, so add to it instead of setting
-            // it.
+            // Add to the heartbeat counter rather than set it, as renewals raise it concurrently.
             let known = before.sessions[entry.key]?.view.beat.rawValue ?? 0
             beats += session.view.beat.rawValue - known
         }

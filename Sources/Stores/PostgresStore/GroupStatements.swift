@@ -82,6 +82,7 @@ extension StoreDelta {
         INSERT INTO group_entry(job, name, rank, sequence, key, at, mark) SELECT * FROM unnest(
             $1::text[], $2::text[], $3::int8[], $4::int8[], $5::text[], $6::int8[], $7::int8[])
         """
+    /// No index matches `job||''`, which makes the planner search by `mark`, the name's hash.
     private static let deleteTurns = """
         DELETE FROM group_turn WHERE ctid=ANY(ARRAY(SELECT location
             FROM unnest($1::int8[], $2::text[], $3::text[]) AS old(hash, uid, own),

@@ -69,7 +69,6 @@ extension Rows {
         return value
     }
 
-    /// Decodes the result of a query for at most one row.
     func first<Value>(
         _ what: String,
         _ read: (inout RowReader) -> Value?

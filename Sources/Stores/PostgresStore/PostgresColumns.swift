@@ -76,6 +76,7 @@ struct ColumnList {
 struct RowTypes: Equatable {
     private var types: [String: RowType] = [:]
 
+    /// Lists each composite type (kind `c`) of schema `$1`, with its oid and its array type's.
     static let query = """
         SELECT typname, oid::int8, typarray::int8 FROM pg_type
         WHERE typnamespace=$1::regnamespace

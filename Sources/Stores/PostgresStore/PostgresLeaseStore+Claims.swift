@@ -92,7 +92,7 @@ extension PostgresLeaseStore {
         var slice = Slice(settings: settings)
         let results = try extend(&slice, with: reads)
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
-        let packed = results[claimantIndex].first?.bytes(1)
+        let packed = results[claimantIndex].first?.bytes(1)  // The recorded outcome, if any.
         let areAllClaimable = items.allSatisfy { slice.model.isStillClaimable($0) }
         if packed != nil || !areAllClaimable {
             try recoverOutcomes(packed, session, id, items, &slice)
@@ -139,8 +139,7 @@ extension PostgresLeaseStore {
 
     /// Loads the calendars that the scheduled times were computed from, without their bodies.
     ///
-    /// They are rechecked under the job list lock, so that no completed edit of a calendar is
-    /// missed.
+    /// They are rechecked under the job list lock, so that no completed calendar edit is missed.
     private func addCalendars(_ items: [ClaimItem], _ slice: inout Slice) throws {
         var keys: Set<ObjectKey> = []
         for item in items {
@@ -172,8 +171,7 @@ extension PostgresLeaseStore {
         ]
     }
 
-    /// SQL that divides by zero if the calendars changed between being read and the list being
-    /// locked.
+    /// SQL that divides by zero if the calendars changed between their read and the list's lock.
     private static let checkCalendars = """
         SELECT 1 / (count(*) = $5)::int4 FROM object JOIN
         unnest($1::text[], $2::text[], $3::int8[], $4::int8[]) AS v(tenant, name, epoch, sequence)
@@ -241,10 +239,10 @@ extension Slice {
     /// Adds the store's clock and the claiming node's session from the result of `claimantQuery`.
     fileprivate mutating func addClaimant(_ rows: Rows) throws(StoreError) {
         now = rows.clock
-        guard rows.first?.integer(2) != nil else { return }
+        guard rows.first?.integer(2) != nil else { return }  // There is no such session.
         let view = try rows.first("a session") { columns -> SessionView? in
-            _ = columns.integer()
-            columns.ignoreColumn()
+            _ = columns.integer()  // The clock.
+            columns.ignoreColumn()  // The request's recorded outcome.
             return columns.session()
         }
         if let view { model.add(view) }

@@ -20,8 +20,7 @@ extension PostgresLeaseStore {
 
     /// Returns the events after `position`, or `nil` if pruning or a restore has removed some.
     ///
-    /// While an open transaction holds up the feed, the result is empty; if that lasts, this
-    /// throws.
+    /// While an open transaction holds up the feed, the result is empty; if that lasts, it throws.
     package func events(
         after position: EventPosition,
         limit: Int

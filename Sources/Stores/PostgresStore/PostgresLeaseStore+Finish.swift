@@ -91,12 +91,12 @@ extension PostgresLeaseStore {
             var slice = Slice(settings: settings)
             // Add the session first; the other rows matter only if its runs are ours to close.
             try reads[1].add(&slice, results[1])
-            // An expired session's open runs are left to the node that takes over.
+            // An earlier commit ended the session; its runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isLaterBatch else {
                 slice.isRepeated = slice.model.sessions[session] != nil
                 return slice
             }
-            // Treat it as live, so that later batches can keep closing its runs.
+            // Treat it as live, so that later batches can close its runs. Then add the other reads.
             slice.model.sessions[session]?.view.isLive = true
             for index in [0, 2, 3, 4] { try reads[index].add(&slice, results[index]) }
             try requireJobsOfOpenRuns(in: slice)

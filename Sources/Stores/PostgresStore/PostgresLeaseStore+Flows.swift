@@ -47,6 +47,7 @@ extension PostgresLeaseStore {
                 .pendingStarts(where: first, jobs),
             ])
             try loadQuotas(of: slice.model.tenants.sorted(), locking: false, &slice)
+            // Decide on a copy, and again after loading whatever the decision turned out to lack.
             while true {
                 var trial = slice.model
                 let result = trial.dryRunClaims(query, at: slice.now)

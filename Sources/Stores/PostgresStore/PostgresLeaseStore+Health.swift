@@ -7,8 +7,7 @@ package import Vocabulary
 extension PostgresLeaseStore {
     private static let wraparoundWarningPercent = 50
 
-    /// Reports conditions that degrade or will stop the server, as far as the database user can
-    /// see.
+    /// Reports conditions that degrade or will stop the server, if the database user can see them.
     package func examine() async throws(StoreError) -> [Reason] {
         let rows = try client.read([
             Step(Self.longTransactions), Step(Self.abandonedResources), Step(Self.standbys),

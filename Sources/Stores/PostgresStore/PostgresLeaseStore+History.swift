@@ -71,6 +71,7 @@ extension PostgresLeaseStore {
     /// Session IDs, pending start IDs and fencing tokens are raised to at least `numbers`.
     private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()
+        // This selects each column of an open run, but parameters for its state, reason and end.
         let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")
             .replacing("finished_at,", with: "$3,")
         let reason = Parameter.text(SkipReason.history.rawValue)

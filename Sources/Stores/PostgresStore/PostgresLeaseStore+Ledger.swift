@@ -31,8 +31,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Locks the whole ledger, since a missing key has no row to lock, and loads the keys of
-    /// `writes`.
+    /// Locks the whole ledger (advisory lock -2), since a missing key has no row to lock, and loads
+    /// the keys of `writes`.
     func lockLedger(for writes: [LedgerWrite], _ slice: inout Slice) throws {
         let lock = Step("SELECT pg_advisory_xact_lock($1::int4, -2)", [lockSpace])
         try extend(&slice, with: [.plain(lock), .ledger(writes.loadedKeys), clockRead])

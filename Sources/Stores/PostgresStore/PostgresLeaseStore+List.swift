@@ -24,8 +24,7 @@ extension PostgresLeaseStore {
         SELECT \(SliceQuery.clock(2)), r.outcome, m.head_epoch, m.sequence, m.digest, m.epoch,
         m.floor, m.fence_floor FROM meta AS m LEFT JOIN request AS r ON r.id=$1
         """
-    /// SQL that looks up each name separately; a join planned on a small table would scan it per
-    /// name.
+    /// SQL that looks up each name alone; a join planned on a small table would scan it per name.
     private static let named = """
         unnest($1::text[], $2::text[], $3::text[]) AS v(t, k, n),
         LATERAL (SELECT * FROM object WHERE tenant=t AND kind=k AND name=n LIMIT 1) AS o
@@ -53,6 +52,7 @@ extension PostgresLeaseStore {
         ]
         var slice = Slice(settings: settings)
         let results = try extend(&slice, with: reads)
+        // Result 2 is the row of `state`; it has an outcome if this request has already committed.
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
         let sequence = reader.number() ?? -1
@@ -63,7 +63,7 @@ extension PostgresLeaseStore {
         return slice
     }
 
-    /// Decodes the store's metadata row into a new slice, the data on which a commit is decided.
+    /// Decodes the row of `state` into a new slice, the data on which a commit is decided.
     private func slice(_ columns: inout RowReader) -> Slice? {
         var slice = Slice(settings: settings)
         slice.now = columns.instant()

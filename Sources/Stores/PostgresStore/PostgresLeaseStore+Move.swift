@@ -12,6 +12,7 @@ extension PostgresLeaseStore: MoveTarget {
         let (revision, counters) = (header.head.revision, header.counters)
         let steps: [Step] = [
             .once("TRUNCATE \(Self.dataTables)"),
+            // The event feed begins after its oldest row, so the table must not be empty.
             .once("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
             .once(
                 """
@@ -43,6 +44,7 @@ extension PostgresLeaseStore: MoveTarget {
             var slice = try loadSlice([
                 clockRead, .jobs(where: "uid=ANY($1)", [.texts(jobs)], .locking),
             ])
+            // A batch of events is always inserted alone, and keeps its original time.
             if case .events(let batch) = items.first { slice.now = batch.at }
             return slice
         } decide: { model, _ throws(StoreError) in

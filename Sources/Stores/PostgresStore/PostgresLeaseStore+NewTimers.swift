@@ -20,7 +20,8 @@ struct NewTimerBasis {
 extension PostgresLeaseStore {
     /// SQL that inserts all timers and returns a row, or does neither if an assumption is wrong.
     ///
-    /// It raises no error then, because the server would log one for each repeated key.
+    /// It raises no error then, because the server would log one for each repeated key. It assumes
+    /// the job's turn `$7`, the last accepted restore `$8`, a clock near `$10`, and unused hashes.
     private static let insertIfNew = """
         WITH added AS (
             \(StoreDelta.insertTimers)

@@ -31,8 +31,7 @@ extension PostgresLeaseStore {
     }
 
     private func loadStart(_ job: ObjectKey, _ id: RequestID, _ author: String) throws -> Slice {
-        // Past runs cannot collide. The margin of some seconds allows for the clock being read
-        // twice.
+        // Past runs cannot collide. The 10 s allow for reading the clock twice; `clock` is $4.
         let isRecent =
             "\(SliceQuery.isOfJob)\nAND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)"
         let reads: [SliceRead] = [
@@ -62,6 +61,7 @@ extension PostgresLeaseStore {
         ]
         var slice = Slice(settings: settings)
         let results = try extend(&slice, with: first + reads)
+        // `results[2]` answers `request`, whose second column is an earlier attempt's outcome.
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
         guard let outcome = unpack(&reader) else { throw Self.reused(id) }

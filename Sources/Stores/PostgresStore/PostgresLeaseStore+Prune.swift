@@ -75,6 +75,9 @@ extension PostgresLeaseStore {
     }
 
     /// Deletes closed runs past their job's retention, a batch of jobs at a time.
+    ///
+    /// A run goes if it is older than `keep_ms`, or if its `place` (1 is the newest) is beyond
+    /// `keep_runs`. The second rule spares the latest failures, which `own_place` counts.
     private func pruneRuns(at now: Instant) throws -> Int {
         let since = pruneSchedule.begin(at: now)
         let recent = "SELECT DISTINCT uid FROM closed_run WHERE id>=$1"

@@ -56,8 +56,7 @@ extension PostgresLeaseStore {
         return try client.read([.planByValues, .once(sql, values)])[1].runs().map(\.record)
     }
 
-    /// One table and condition per state, so that an index can return each state's runs in id
-    /// order.
+    /// One table and condition per state, so that an index returns each state's runs in id order.
     private static func sources(of states: Set<RunState>) -> [(table: String, condition: String)] {
         guard !states.isEmpty else { return [("open_run", "true"), ("closed_run", "true")] }
         return RunState.allCases.filter(states.contains).map {
@@ -67,8 +66,7 @@ extension PostgresLeaseStore {
 
     /// SQL for the closed runs of `job`, newest first, written so that only the index by job fits.
     ///
-    /// With `uid=` and few jobs, the planner would scan backward through the runs of all jobs
-    /// instead.
+    /// With `uid=` and few jobs, the planner would scan backward through the runs of all jobs.
     static func newestRuns(of job: String) -> String {
         "uid>=\(job) AND uid<=\(job) ORDER BY uid DESC, id DESC"
     }

@@ -22,7 +22,7 @@ extension PostgresLeaseStore {
             }
         } catch {
             guard case .nodeNameInUse(let view) = error else { throw error }
-            throw .nodeNameInUse(try self.view(of: view.id) ?? view)
+            throw .nodeNameInUse(try self.view(of: view.id) ?? view)  // Adds the open runs' count.
         }
     }
 

@@ -181,6 +181,7 @@ extension PostgresLeaseStore {
         }
         var slice = Slice(settings: settings)
         let requestedAt = ContinuousClock.now
+        // Result 4 is that of `limitedTenants`, the fifth of `reads`.
         let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
         if !slice.model.groupTurns.isEmpty { try loadGroups(for: grouped, into: &slice) }
         keepAsBasis(slice, for: orders[0], requestedAt: requestedAt)

@@ -87,6 +87,7 @@ extension PostgresLeaseStore {
                 var slice = try load(lockMode)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice) }
                 var decision = try Decision(call, slice)
+                // Missing flow data may be loaded only while all of the tenants are locked.
                 while !decision.missing.isEmpty, slice.model.tenants.isSubset(of: locked) {
                     try self.load(decision.missing, into: &slice)
                     decision = try Decision(call, slice)
@@ -218,7 +219,7 @@ extension PostgresLeaseStore {
                     Step("ROLLBACK TO ids"), Step("RELEASE ids"),
                 ]
                 : [.begin] + allocate + [.rollback]
-            let rows = try client.roundTrip(steps)
+            let rows = try client.roundTrip(steps)  // `rows[2]` has the last allocated id.
             slice.model.counters.pendingStarts =
                 (rows[2].first?.integer(0) ?? 0) - new.pendingStarts
         }

@@ -23,9 +23,8 @@ package import Vocabulary
 /// ledger or quotas, session, the store's row.
 ///
 /// The actor has its own thread, since it blocks on the server. So do renewals, notifications and
-/// each thread, a further instance of this actor for calls that may block. They share a small
-/// connection pool. Nothing suspends between BEGIN and COMMIT. The first call connects to the
-/// server.
+/// the further instances of this actor that take calls which may block. They share a small
+/// connection pool. Nothing suspends between BEGIN and COMMIT. The first call connects.
 package actor PostgresLeaseStore: LeaseStore {
     let client: ThreadClient
     let settings: PostgresStoreSettings
@@ -71,8 +70,7 @@ package actor PostgresLeaseStore: LeaseStore {
         loop = EventLoop(name: "store")
     }
 
-    /// Creates another instance of `other`, with its own thread but the same connections and
-    /// settings.
+    /// Creates an instance with its own thread, but the connections and settings of `other`.
     private init(beside other: PostgresLeaseStore) {
         shared = other.shared
         settings = other.settings

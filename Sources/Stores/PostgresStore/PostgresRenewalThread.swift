@@ -24,6 +24,7 @@ actor PostgresRenewalThread {
         unsafe loop.asUnownedSerialExecutor()
     }
 
+    /// The beat is the sum of the renewals and of the other writes, which `tally.beats` counts.
     private static let incrementBeat = """
         UPDATE session SET beat=beat+1, writes=writes+1 WHERE id=$1 AND live
         RETURNING beat + (SELECT beats FROM tally WHERE session=$1)

@@ -9,8 +9,7 @@ internal import Vocabulary
 
 /// How a slice is protected from concurrent changes until the call's changes are written.
 enum SliceLockMode {
-    /// Optimistic: the write rechecks each job's row version, and the call is decided again if one
-    /// changed.
+    /// Optimistic: the call is decided again if a job's row version has changed before the write.
     ///
     /// This is cheap and nearly always succeeds.
     case optimistic
@@ -50,8 +49,7 @@ enum SliceQuery {
         "coalesce($\(number), floor(extract(epoch FROM clock_timestamp()) * 1000)::int8)"
     }
 
-    /// SQL for the jobs' own rows (cursors), which must be read before their runs and pending
-    /// starts.
+    /// SQL for the jobs' rows (cursors), which must be read before their runs and pending starts.
     static func cursors(where condition: String, _ lockMode: SliceLockMode) -> String {
         let optimistic = "SELECT \(cursorColumns), flow, turn FROM cursor WHERE \(condition)"
         return switch lockMode {

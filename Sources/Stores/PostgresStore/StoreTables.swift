@@ -26,6 +26,7 @@ struct StoreTables {
                 """
             )
         }
+        // 1383036001 only identifies this lock.
         // A process that waits here for another's migrations then finds none left to run.
         try server.query(.begin)
         try server.query(

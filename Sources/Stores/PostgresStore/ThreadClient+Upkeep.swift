@@ -14,7 +14,7 @@ extension ThreadClient {
                 return Array(try write(noWait + steps, within: settings.sweepTimeout).dropFirst())
             } catch {
                 guard case .blocked = error else { throw storeError(error) }
-                pause(2 << attempt)
+                pause(2 << attempt)  // From 2 to 32 ms.
             }
         }
         return nil

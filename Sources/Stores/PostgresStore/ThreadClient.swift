@@ -212,6 +212,7 @@ final class ThreadClient {
     }
 
     private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
+        // An urgent caller that has waited until then may use the server's reserved connections.
         let spareCheckEnd = ContinuousClock.now + ConnectionPool.urgentWait
         do throws(StoreError) {
             borrowed = try shared.pool.borrow(priority, until: deadline) { () throws(StoreError) in
@@ -345,8 +346,7 @@ final class ThreadClient {
 extension Notice {
     /// Whether this warns that a commit did not wait for its standbys.
     ///
-    /// Triggers or transaction ID age can cause other warnings. See `syncrep.c` of PostgreSQL 13 to
-    /// 17.
+    /// Triggers or transaction ID age can cause other warnings; see PostgreSQL 13-17, `syncrep.c`.
     fileprivate var isMissingStandbyWarning: Bool {
         severity == "WARNING" && source == "SyncRepWaitForLSN"
     }

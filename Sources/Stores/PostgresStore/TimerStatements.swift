@@ -4,19 +4,19 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Timer statements, each written to fit only one index, since a plan made on an empty table is
-/// reused.
+/// Timer statements, each written to fit only one index.
+///
+/// A plan made on an empty table is reused, so `job||''` rules out indexes that begin with `job`.
 enum TimerStatements {
     static let select = "SELECT job, key, body, at, mark, ctid AS location FROM timer"
     /// SQL for whether a timer is in the hash buckets in which the node claims first.
     private static let isInBuckets = "(buckets >> (mark % \(TimerBuckets.count))::int4) & 1=1"
-    /// SQL for the transaction's start time, shared by its statements so no timer falls between
-    /// two.
+    /// SQL for the transaction's start time, which its statements share so that none skips a timer.
     private static let start = "coalesce($1, floor(extract(epoch FROM now()) * 1000)::int8)"
-    /// SQL for a row's size, or 0 if it could be a small timer with a replacement and its attempts.
+    /// SQL for a row's size; 0 up to 164 KiB, room for a small timer, its replacement and attempts.
     private static let sizeIfLarge =
         "(CASE WHEN octet_length(body)>\(164 << 10) THEN octet_length(body) ELSE 0 END)"
-    /// SQL for timer counts by job and state; always returns a row, to carry the clock.
+    /// SQL for timer counts by job and state (0 is waiting); always returns a row, for the clock.
     static let summary = """
         SELECT now, job, state, count, (SELECT min(at) FROM timer
             WHERE timer.job=counts.job AND timer.state=counts.state), tenant, name,
@@ -119,6 +119,7 @@ enum TimerStatements {
         let total = max(1, orders.reduce(0) { $0 + ($1.sharedTimerCount ?? 0) })
         let budgets = orders.map { order in
             let bytes = order.readBytes
+            // The share is proportional to the order's timers, but at least an equal share.
             return max(bytes / total * (order.sharedTimerCount ?? 0), bytes / orders.count)
         }
         switch orders[0].action {
@@ -209,6 +210,7 @@ enum TimerStatements {
         let source =
             ofGroups ? "group_turn WHERE" : "timer WHERE state=\(TimerState.waiting.code) AND"
         let probes = orders.flatMap { order in
+            // At the epoch, `after` is an offset (`shift`), which the SQL adds to its own clock.
             (order.claim?.probes(at: .epoch) ?? []).map { (job: order.job, probe: $0) }
         }
         let sql = """
@@ -318,6 +320,7 @@ extension StoreDelta {
             ]
             steps.append(Step(Self.count, columns))
         }
+        // The counts of a deleted or unknown job are removed with its last timer.
         if let job = gone.first?.job, before.jobs[job]?.cursor.isDeleted != false {
             steps.append(Step(Self.deleteCounts, [.text(job)]))
         }

@@ -23,8 +23,7 @@ struct ClaimStatements {
 
     /// Reads the job's row.
     ///
-    /// The outer `nil` means that there is no such job, and the inner `nil` that its row is
-    /// invalid.
+    /// The outer `nil` means that there is no such job, and the inner one that its row is invalid.
     func cursor(of job: UID) throws(SQLiteError) -> JobCursor?? {
         try selectJob.first({ $0.put(job.text) }, row: { row in row.decoded { $0.job($1) } })
     }

@@ -31,6 +31,7 @@ actor RenewalThread {
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         guard let file = openFile else { throw .unavailable("this store has been shut down") }
         return try file.write {
+            // A renewal does not depend on the time, and needs only the runs with a kill order.
             try file.decide(at: .epoch) { model in
                 try file.load(session: session, into: &model)
                 guard model.isLive(session) == true else { return }

@@ -25,8 +25,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    /// Loads the job with its runs, pending starts and skips in the order's range of scheduled
-    /// times.
+    /// Loads the job with its runs, pending starts and skips in the order's range of times.
     fileprivate func load(_ order: BackfillOrder, into model: inout StoreModel) throws {
         guard let job = try loadJob(named: order.job, into: &model),
             let first = order.scheduledTimes.first, let last = order.scheduledTimes.last

@@ -36,6 +36,7 @@ extension SQLiteLeaseStore {
             try file.loadQuotas(into: &model)
             let now = settings.clock()
             while true {
+                // Each trial reports the rows that it lacked; they are loaded for the next one.
                 var trial = model
                 let result = trial.dryRunClaims(query, at: now)
                 guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
@@ -85,8 +86,7 @@ extension StoreFile {
         ) { row in row.decoded { $0.digest($1) } } ?? nil
     }
 
-    /// Loads the jobs of `items`, and the pending starts and runs that their overlap policies
-    /// depend on.
+    /// Loads the jobs of `items`, and the pending starts and runs that their overlap policies need.
     fileprivate func load(_ items: [ClaimItem], into model: inout StoreModel) throws {
         model.jobs.reserveCapacity(items.count)
         for item in items {

@@ -41,7 +41,7 @@ extension StoreFile {
         try run("INSERT INTO event(at, body) VALUES(?, ?)", [.instant(now), .blob(events.bytes)])
     }
 
-    /// Deletes the events before `oldest`, except the newest of them.
+    /// Deletes the events before `oldest`, except the newest, which marks how far back they go.
     func pruneEvents(before oldest: Instant) throws(StoreError) {
         let sql = "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1"
         guard let firstKept = try integer(sql, [.instant(oldest)]) else { return }

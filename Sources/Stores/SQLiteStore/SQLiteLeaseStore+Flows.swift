@@ -25,6 +25,7 @@ extension StoreFile {
         for job in facts.jobsWithWork {
             try loadStarts(where: isOfJob, [.text(job.text)], into: &model)
             guard model.jobs[job]?.cursor.open != 0 else { continue }
+            // The unary + keeps SQLite from using an index on uid, which also has the ended runs.
             let open =
                 "id IN (SELECT id FROM run INDEXED BY run_open WHERE state='open') AND +uid=?"
             try loadRuns(where: open, [.text(job.text)], into: &model)

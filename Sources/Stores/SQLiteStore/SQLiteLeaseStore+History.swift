@@ -24,7 +24,8 @@ extension SQLiteLeaseStore {
             let first = StoreHistory.firstNumber(ofEpoch: epoch)
             try file.raiseCounters(to: first)
             try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
-            // This forces readers of the event feed to list the runs again.
+            // This forces readers of the event feed to list the runs again. The empty row only
+            // marks where the events now begin.
             try file.run("DELETE FROM event")
             try file.run("INSERT INTO event(number, at, body) VALUES(?, 0, x'')", [.integer(first)])
             try file.run(
@@ -54,6 +55,7 @@ extension SQLiteLeaseStore {
 extension StoreFile {
     fileprivate func beginEpoch(beyond past: UInt32) throws -> UInt32 {
         try run(
+            // Moving `floor` up to the head makes all earlier commits count as pruned.
             "UPDATE meta SET epoch=max(epoch, head_epoch, ?)+1, floor=sequence",
             [.integer(Int64(past))]
         )
@@ -61,8 +63,7 @@ extension StoreFile {
         return try meta().epoch
     }
 
-    /// Raises the counters for fencing tokens, session ids and pending start ids to at least
-    /// `number`.
+    /// Raises the counters of fencing tokens, sessions and pending starts to at least `number`.
     fileprivate func raiseCounters(to number: Int64) throws {
         try run("UPDATE cursor SET fence=max(fence, ?)", [.integer(number)])
         try run("UPDATE meta SET fence_floor=max(fence_floor, ?)", [.integer(number)])

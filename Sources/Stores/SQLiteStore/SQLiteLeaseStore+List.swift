@@ -94,6 +94,7 @@ extension StoreFile {
             FROM batch WHERE \(condition)
             """
         var batches = try decodeAll("a commit", sql, values) {
+            // Each call of `position` reads the next three columns.
             ChangeBatch(previous: $0.position($1), position: $0.position($1), records: [])
         }
         for index in batches.indices {

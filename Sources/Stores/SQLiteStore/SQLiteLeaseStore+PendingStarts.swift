@@ -39,6 +39,7 @@ extension SQLiteLeaseStore {
             "SELECT min(not_before) FROM pending WHERE not_before>?",
             [.instant(now)]
         ) { $0.optionalInstant(0) }
+        // Shards, whose stored cause is `part`, are not counted.
         let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
         let counts = try file.rows(counting, []) { (UID($0.text(0)), Int($0.integer(1))) }
         return PendingStartOutlook(

@@ -47,7 +47,7 @@ extension SQLiteLeaseStore {
         return Array(found.joined().map(\.record).sorted(by: filter.orders).prefix(limit))
     }
 
-    /// The indexes that hold all runs of `filter` and few others, each with its own condition.
+    /// The indexes that hold all runs of `filter` and few others, with a condition (`1`: none).
     private static func indexes(for filter: RunFilter) -> [(name: String?, condition: String)] {
         if filter.isByScheduledTime { return [("run_key", "1")] }
         let open = (name: Optional("run_open"), condition: "state='open'")
@@ -154,7 +154,7 @@ extension SQLiteLeaseStore {
                     surplus.append(run.id)
                 }
                 last = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id
-                read += page.count + 1
+                read += page.count + 1  // An empty page also counts toward the next yield.
                 guard read >= RunPruneSchedule.pageSize else { continue }
                 read = 0
                 if surplus.count >= RunPruneSchedule.pageSize {
@@ -190,7 +190,7 @@ extension StoreFile {
         }
     }
 
-    /// Returns one page of a job's closed runs, newest first.
+    /// Returns one page of a job's closed runs, newest first; U+10FFFF sorts after every id.
     fileprivate func closedRuns(
         of job: String,
         before id: String?

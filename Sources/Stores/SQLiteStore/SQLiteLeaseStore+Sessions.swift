@@ -20,8 +20,7 @@ extension SQLiteLeaseStore {
                 } call: { model throws(StoreError) in
                     try model.openSession(node, term: term, at: now)
                 }
-                // Lock before the commit, so that no other process sees the session without its
-                // lock.
+                // Lock before the commit, so that no other process sees the session unlocked.
                 opened = id
                 try locks.acquire(id)
                 return id

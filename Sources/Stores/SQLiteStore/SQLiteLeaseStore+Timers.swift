@@ -34,6 +34,7 @@ extension SQLiteLeaseStore {
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
         var summary = TimerSummary(at: settings.clock())
+        // Columns 5 to 7 are the earliest times of the state, of grouped timers and of group turns.
         let sql = """
             SELECT job, state, count, tenant, name, (SELECT min(at) FROM timer
                 WHERE timer.job=timer_count.job AND timer.state=timer_count.state),
@@ -155,8 +156,7 @@ extension StoreFile {
         return try timers(selectedBy: sql, values, &remaining)
     }
 
-    /// The due timers in the claiming node's buckets, and those in any bucket that are overdue by
-    /// the takeover delay.
+    /// The due timers in the claiming node's buckets, and any others overdue by the takeover delay.
     private func due(
         for claim: TimerClaim,
         of job: UID,
@@ -220,7 +220,7 @@ extension StoreFile {
             try connection.scan(sql, values) { row in
                 let timer = row.decoded { $0.timer($1) }
                 if let timer { timers.append(timer) } else { isValid = false }
-                remaining -= Int(row.integer(3))
+                remaining -= Int(row.integer(3))  // The size of the timer's body.
                 return remaining > 0
             }
         }

@@ -17,8 +17,7 @@ package actor SQLiteLeaseStore: LeaseStore {
     let settings: SQLiteStoreSettings
     var locks: SessionLocks
     var pruneSchedule = RunPruneSchedule()
-    /// The cached result of ``recentRuns(of:count:)``, which every open console requests after an
-    /// event.
+    /// The cached result of ``recentRuns(of:count:)``, which each console requests after an event.
     var recent: (jobs: [UID], count: Int, changes: [Int64]?, runs: [RunRecord])?
     private var openFile: StoreFile?
     private let renewals: RenewalThread

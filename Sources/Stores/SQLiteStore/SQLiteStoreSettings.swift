@@ -16,8 +16,7 @@ package struct SQLiteStoreSettings: Sendable {
     package var requestRetention = Duration.seconds(900)
     /// Size of the write-ahead log, in bytes, beyond which it is copied into the file.
     package var checkpointBytes: Int64 = 16 << 20
-    /// The largest file that is checked for corruption while opening; larger ones are checked
-    /// later.
+    /// The largest file that is checked for corruption on opening; larger ones are checked later.
     ///
     /// A longer check could keep a restarting node from renewing its session in time.
     package var checkedBytes: Int64 = 64 << 20

@@ -15,7 +15,6 @@ struct SessionLocks: ~Copyable {
     private let folder: String
     private var held: [SessionID: FileLock] = [:]
 
-    /// The locks of the store at `path`.
     init(path: String) {
         folder = path + ".sessions"
     }
@@ -61,6 +60,7 @@ struct SessionLocks: ~Copyable {
         guard held[session] == nil,
             ifSuccessful({ try FileLock.isHeld(path: file(of: session)) }) == false
         else { return false }
+        // The hold file must be missing or unlocked, and its deadline must have passed.
         return ifSuccessful { try FileLock.isHeld(path: holdFile(of: session)) != true } == true
             && HoldDeadline(ofHoldFile: holdFile(of: session)).hasPassed(at: SystemClock.monotonic)
     }

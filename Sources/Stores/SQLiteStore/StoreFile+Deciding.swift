@@ -32,6 +32,7 @@ extension StoreFile {
         for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
         var result = try after.posting(writes, at: now, with: call)
+        // The rules report the data that they lacked; load it and decide again.
         while let missing = after.facts?.missing, !missing.isEmpty {
             try self.load(missing, into: &before)
             after = before
@@ -147,7 +148,6 @@ extension StoreFile {
         recordChange()
     }
 
-    /// Inserts the record of a new run.
     private func open(_ run: StoredRun) throws {
         try claimStatements().open(run)
         recordChange()

@@ -36,8 +36,7 @@ extension StoreFile {
         for run in try storedRuns(where: sql, values) { model.add(run) }
     }
 
-    /// Loads a job's open runs, newest first until all are found, as it may have millions of closed
-    /// ones.
+    /// Loads a job's open runs, newest first until all are found; it may have millions of others.
     func loadOpenRuns(of job: JobCursor, into model: inout StoreModel) throws {
         guard job.open > 0 else { return }
         try loadRuns(

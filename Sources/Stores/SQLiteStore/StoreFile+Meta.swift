@@ -76,8 +76,7 @@ extension StoreFile {
         try insert(values, into: "request(id, at, outcome)")
     }
 
-    /// Deletes expired requests in rare batches; one by one, each would cost a claim two synced
-    /// pages.
+    /// Deletes expired requests in rare batches; singly, each would cost a claim two synced pages.
     private func pruneRequests(at now: Instant) throws(StoreError) {
         let retention = settings.requestRetention
         let slack = retention / 16

@@ -26,8 +26,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile: MoveSource {
-    /// The error message for a retired store; it is used as an SQL literal, so it must have no
-    /// apostrophe.
+    /// The error message for a retired store; as an SQL literal, it must have no apostrophe.
     static let retiredMessage = """
         the cluster has moved from this store to another. Put the new URL into store.url or \
         --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
@@ -40,8 +39,7 @@ extension StoreFile: MoveSource {
         return try first("SELECT ticket FROM retired") { $0.text(0) }.flatMap { MoveTicket($0) }
     }
 
-    /// Marks the store as retired, with SQL triggers that block releases unaware of the
-    /// `retired` table.
+    /// Marks the store as retired; SQL triggers block releases unaware of the `retired` table.
     ///
     /// Each of their commits updates `meta` or a session. They also insert into an empty `event`
     /// table on opening the file, so they fail at startup.
@@ -64,7 +62,7 @@ extension StoreFile: MoveSource {
         try loadMeta(into: &model)
         model.counters.sessions = try highestID(in: "session")
         model.counters.pendingStarts = try highestID(in: "pending")
-        let sql = "SELECT \(SessionView.columns), 0, ended_at FROM session"
+        let sql = "SELECT \(SessionView.columns), 0, ended_at FROM session"  // 0 open runs.
         let sessions = try decodeAll("a session", sql, []) { columns, row in
             let (view, end) = (columns.session(row), columns.instant(row))
             return StoreModel.Session(view: view, endedAt: view.isLive ? nil : end)
@@ -77,8 +75,7 @@ extension StoreFile: MoveSource {
         try first("SELECT count(*) FROM \(kind.query.table)") { Int($0.integer(0)) } ?? 0
     }
 
-    /// Returns the next item of `kind` to export, continuing from the previous call, or `nil` after
-    /// the last one.
+    /// Returns the item of `kind` that follows that of the previous call, or `nil` after the last.
     func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
         let (table, columns, order) = kind.query
         let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"

@@ -162,7 +162,7 @@ extension StoreFile {
         }
     }
 
-    /// Checks the whole file for corruption.
+    /// Checks the whole file for corruption, and reports at most five errors.
     func checkPages() throws(StoreError) {
         let report = try rows("PRAGMA quick_check(5)") { $0.text(0) }
         guard report == ["ok"] else {

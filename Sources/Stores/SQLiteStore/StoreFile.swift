@@ -170,6 +170,7 @@ final class StoreFile {
         bestEffort { try connection.run("PRAGMA busy_timeout=0") }
         let isDone = ifSuccessful {
             try connection.query("PRAGMA wal_checkpoint(\(mode))") {
+                // Not blocked (column 0), and all pages of the log (1) were copied (2).
                 $0.integer(0) == 0 && $0.integer(1) == $0.integer(2)
             }
         }

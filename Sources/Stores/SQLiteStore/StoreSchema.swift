@@ -84,8 +84,7 @@ enum StoreSchema {
     /// The BLOB columns that a file created by an older release may lack.
     static let addedColumns = [(table: "cursor", name: "flow"), (table: "run", name: "given")]
 
-    /// The condition for failed runs, which a query must repeat verbatim to use the partial
-    /// indexes.
+    /// The condition for failed runs, which a query must repeat verbatim to use their indexes.
     ///
     /// It avoids `IN`, for which SQLite would build a table at every write of a run.
     static let isFailure = "(state='failed' OR state='lost' OR state='timed-out')"
@@ -114,8 +113,7 @@ enum StoreSchema {
         created_at INTEGER NOT NULL, updated_at INTEGER NOT NULL, author TEXT NOT NULL
         """
 
-    /// Creates all tables and sets the header's application id and version; run it in one
-    /// transaction.
+    /// Creates all tables and sets the application id and version; run it in one transaction.
     static let creation = """
         PRAGMA application_id=\(applicationID);
         PRAGMA user_version=\(version);

@@ -27,7 +27,7 @@ package func openStore(
     var settings = SQLiteStoreSettings()
     settings.createsStore = !mustExist
     var postgres = PostgresStoreSettings()
-    postgres.createsStore = witness.view.seen == nil
+    postgres.createsStore = witness.view.seen == nil  // Only if no store was ever seen.
     let store: any LeaseStore =
         switch try StoreURL(url) {
         case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)

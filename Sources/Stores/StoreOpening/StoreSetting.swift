@@ -33,6 +33,7 @@ package struct StoreSetting: Sendable {
     /// The paths of the files that the URL names, by their options.
     package var files: [String: String] {
         fileOptions.reduce(into: [:]) { files, name in
+            // `sslrootcert=system` selects the system's authorities, and is not a path.
             if let path = url?[name], path != "system" { files[name] = path }
         }
     }

@@ -62,6 +62,7 @@ package struct AddressRule: Equatable, Sendable {
                     ?? "\"\(part)\" must be preceded by deny or allow"
                 throw ValidationError(description: problem)
             }
+            // If `proxy-dns` is both allowed and denied, the denial wins in either order.
             if words.contains("proxy-dns"), proxyDNS != .deny { proxyDNS = verb }
             for word in words where word != "proxy-dns" {
                 entries += try Self.networks(word).map { Entry(verb: verb, network: $0) }
@@ -84,8 +85,7 @@ package struct AddressRule: Equatable, Sendable {
 
     /// Whether `address`, 4 or 16 bytes in network byte order, may be reached.
     ///
-    /// If an IPv6 address embeds an IPv4 address, both are checked; if it is IPv4-mapped, only the
-    /// latter.
+    /// An embedded IPv4 address is checked too; for an IPv4-mapped address, only that is checked.
     package func allows(_ address: [UInt8]) -> Bool {
         Self.addressesToCheck(of: address).allSatisfy(isAllowed)
     }
@@ -112,7 +112,7 @@ package struct AddressRule: Equatable, Sendable {
         let ipv4CompatiblePrefix = [UInt8](repeating: 0, count: 12)
         let nat64Prefix: [UInt8] = [0x00, 0x64, 0xFF, 0x9B] + [UInt8](repeating: 0, count: 8)
         if address.starts(with: NumericAddress.mappedPrefix) { return [Array(address[12...])] }
-        // 64:ff9b:1::/48 is for translators within a network, most of which take the last 32 bits.
+        // 64:ff9b:1::/48 is for translators within a network, whose prefix length is not known.
         let localNAT64Prefix: [UInt8] = [0x00, 0x64, 0xFF, 0x9B, 0x00, 0x01]
         if address.starts(with: localNAT64Prefix) { return localTranslations(of: address) }
         if address.starts(with: nat64Prefix) { return [address, Array(address[12...])] }

@@ -7,7 +7,7 @@ struct EasyHandle: ~Copyable {
     let pointer: UnsafeMutableRawPointer
     /// The request headers or, for a mail, its recipient.
     private let headers: UnsafeMutablePointer<curl_slist>?
-    /// The address that a proxy connects to, in the form of `CURLOPT_CONNECT_TO(3)`.
+    /// The `CURLOPT_CONNECT_TO(3)` entry `::ADDRESS:`, which replaces the host and keeps the port.
     private let tunnelTarget: UnsafeMutablePointer<curl_slist>?
     private let mailText: UnsafeMutablePointer<FILE>?
 
@@ -36,8 +36,7 @@ struct EasyHandle: ~Copyable {
         }
         set(CURLOPT_TCP_KEEPALIVE, 1)
         if call.needsNewConnection || call.identity.keyText != nil {
-            // libcurl reuses connections by certificate alone, which a caller could name without
-            // its key.
+            // libcurl reuses connections by certificate alone, even for a caller without its key.
             set(CURLOPT_FRESH_CONNECT, 1)
             set(CURLOPT_FORBID_REUSE, 1)
         }
@@ -177,6 +176,7 @@ struct EasyHandle: ~Copyable {
         for (name, value) in call.headers {
             line.removeAll(keepingCapacity: true)
             line += name.utf8
+            // curl sends `Name;` as an empty header, whereas `Name:` would remove the header.
             line.append(UInt8(ascii: value.isEmpty ? ";" : ":"))
             if !value.isEmpty { line.append(UInt8(ascii: " ")) }
             line += value.utf8

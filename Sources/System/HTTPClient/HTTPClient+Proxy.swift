@@ -56,6 +56,7 @@ extension HTTPClient {
                         !call.headers.contains(named: "host")
                     else { throw error }
                 }
+                // The proxy forbids the tunnel, so send plain HTTP with the address in the URL.
                 call.note?(Self.noteAboutForbiddenTunnel(to: address))
                 call.url = url.text(withAddress: address)
             }

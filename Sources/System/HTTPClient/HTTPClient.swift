@@ -6,8 +6,7 @@ internal import Synchronization
 ///
 /// One client is enough for a process. It starts its one thread at the first request.
 package final class HTTPClient: Sendable {
-    /// The transfer loop, started lazily: libcurl starts OpenSSL, which costs megabytes that a node
-    /// without HTTP tasks never needs.
+    /// The transfer loop, started lazily to spare a node without HTTP tasks OpenSSL's megabytes.
     private let started = Mutex<TransferLoop?>(nil)
     /// The URL of the latest call, which need not be parsed again for the other calls of a burst.
     private let lastURL = Mutex<CheckedURL?>(nil)

@@ -43,7 +43,7 @@ struct MailProgress {
     mutating func record(_ line: [UInt8]) {
         let text = String(decoding: line, as: UTF8.self).uppercased()
         if text.hasPrefix("250"), text.dropFirst(4).hasPrefix("STARTTLS") { isTLSOffered = true }
-        if text.hasPrefix("354") { isBodyRequested = true }
+        if text.hasPrefix("354") { isBodyRequested = true }  // The reply to DATA.
     }
 
     /// Whether STARTTLS may have caused a failure after the reply `status`, with no mail sent yet.

@@ -117,8 +117,7 @@ final class Transfer {
     /// Whether sending now would repeat a request that its server may have taken.
     private var wouldRepeat: Bool { order.call.isSentOnce && awaitsResponse && easy.hasSent }
 
-    /// Returns whether the transfer has ended only to leave an idle connection, and prepares it to
-    /// start again on a new one.
+    /// If the transfer ended only to leave an idle connection, prepares a restart and returns true.
     func prepareToRestart() -> Bool {
         guard hasDeclinedConnection else { return false }
         hasDeclinedConnection = false
@@ -157,8 +156,7 @@ final class Transfer {
     /// Whether the body is paused; curl delivers the same bytes again when it resumes.
     private var isPaused: Bool { order.call.flowControl?.isClosed == true }
 
-    /// Handles one header line with its line ending; a status line resets the headers, as after a
-    /// redirect.
+    /// Handles a header line with its ending; a status line, as after a redirect, resets `headers`.
     private func handleHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
         awaitsResponse = false
@@ -171,7 +169,7 @@ final class Transfer {
         }
         if order.call.mail != nil {
             mailProgress.record(line)
-            // The reply to QUIT says nothing about the mail.
+            // Keep the last reply's text after its code, unless it is 221, the reply to QUIT.
             if !line.starts(with: "221".utf8) { body = Array(line.dropFirst(4)) }
         } else if line.starts(with: "HTTP/".utf8) {
             headers = []
@@ -227,7 +225,8 @@ final class Transfer {
             sendHead()
             unsafe receive(.chunk([UInt8](bytes)))
         } else {
-            // Grow in large steps: each one copies the body, and untouched memory costs nothing.
+            // Each growth copies the body and untouched memory is free, so reserve 16 times the
+            // size, but at most 16 MiB more; beyond 16 MiB, reserve twice the size.
             if received > max(body.capacity, 65_536) {
                 body.reserveCapacity(received + min(15 * received, max(received, 16 << 20)))
             }

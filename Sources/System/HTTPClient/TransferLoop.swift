@@ -103,7 +103,7 @@ final class TransferLoop: Sendable {
                 return (exchange(&state.commands, with: []), state.isStopping)
             }
             if isStopping, commands.isEmpty { break }
-            // A transfer that is under way may first read a response that has already arrived.
+            // Older transfers are cancelled after `perform`, so they can read a waiting response.
             var (startedNow, cancelLater) = (Set<Number>(), [Number]())
             for command in commands {
                 switch command {

@@ -59,10 +59,10 @@ final class ConnectionTable: Sendable {
 
     /// Keeps a connection open after its response was sent, but only if there is room.
     ///
-    /// A server that has filled up with busy connections accepts no new one that could evict them.
+    /// A full server accepts no new connection, so nothing else would evict an idle one.
     func becameIdle(_ descriptor: Int32) {
         let isEvicted = state.withLock { state in
-            guard state.remove(descriptor) else { return false }
+            guard state.remove(descriptor) else { return false }  // It was evicted or closed.
             guard state.connections < limit else { return true }
             state.wait(descriptor)
             return false

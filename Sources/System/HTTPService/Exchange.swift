@@ -146,7 +146,7 @@ final class Exchange: Sendable {
             // Suspend under the lock, so that `.handling` always implies a suspended connection.
             connection.suspend()
             state.phase = .handling
-            return (.reading, exchange(&state.body, with: []))
+            return (.reading, exchange(&state.body, with: []))  // Return the former phase.
         }
         switch phase {
         case .reading:

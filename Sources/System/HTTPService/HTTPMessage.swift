@@ -96,8 +96,7 @@ package protocol HTTPBodyStream: Sendable {
     /// - Throws: If the body cannot be completed. The connection is cut so that the client does not
     ///   mistake it for complete, and the error is discarded.
     func next() async throws -> [UInt8]?
-    /// Signals that the client is gone and `next` will not be called again, though it may still be
-    /// suspended.
+    /// Signals that the client is gone; `next` is not called again, but may still be suspended.
     func cancel()
 }
 

@@ -100,7 +100,7 @@ package final class HTTPServer: Sendable {
         withExtendedLifetime(service) {}
     }
 
-    /// Called first with the headers, then with each piece of the body, then at its end.
+    /// Called with the headers, each piece of the body, and its end; `slot` keeps the `Exchange`.
     private static let handle: MHD_AccessHandlerCallback = {
         context,
         connection,
@@ -131,7 +131,7 @@ package final class HTTPServer: Sendable {
         let exchange = unsafe Unmanaged<Exchange>.fromOpaque(known).takeUnretainedValue()
         guard unsafe size.pointee > 0 else { return exchange.proceed() }
         let piece = unsafe UnsafeRawBufferPointer(start: data, count: size.pointee)
-        unsafe size.pointee = 0
+        unsafe size.pointee = 0  // This tells the daemon that the whole piece was consumed.
         return unsafe exchange.receive(piece)
     }
 

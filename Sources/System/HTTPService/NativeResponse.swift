@@ -26,7 +26,7 @@ struct NativeResponse: ~Copyable {
     /// Creates a streamed response; `feed` must stay alive until the request is completed.
     init?(feed: Feed) {
         let made = unsafe MHD_create_response_from_callback(
-            .max,
+            .max,  // The length is unknown (`MHD_SIZE_UNKNOWN`).
             Self.blockSize,
             { context, _, buffer, capacity in
                 guard let context = unsafe context, let buffer = unsafe buffer else {
@@ -60,9 +60,7 @@ struct NativeResponse: ~Copyable {
         unsafe MHD_destroy_response(pointer)
     }
 
-    /// Adds a header to the response.
-    ///
-    /// - Returns: `false` if the header cannot be sent, as with a line end in its value.
+    /// Adds a header; returns `false` if it cannot be sent, as with a line end in its value.
     func add(_ name: String, _ value: String) -> Bool {
         unsafe MHD_add_response_header(pointer, name, value) == .YES
     }

@@ -16,7 +16,7 @@ final class BoundParameters {
         var starts = [0]
         for (index, text) in texts.enumerated() {
             starts.append(starts[index] + text.count)
-            let bytes = (text.count - 1) * MemoryLayout<SQLWCHAR>.size
+            let bytes = (text.count - 1) * MemoryLayout<SQLWCHAR>.size  // Without the final NUL.
             unsafe lengths[index] = values[index] == nil ? SQLLEN(SQL_NULL_DATA) : SQLLEN(bytes)
         }
         self.starts = starts

@@ -21,6 +21,8 @@ package struct ODBCError: Error, Equatable, Sendable {
     package var state: String { records.first?.state ?? "HY000" }
 
     /// Whether the connection was lost, so the work in progress may or may not have been applied.
+    ///
+    /// Class 08 is a connection exception, and 57P includes PostgreSQL's shutdown and crash codes.
     package var isConnectionLost: Bool { state.hasPrefix("08") || state.hasPrefix("57P") }
 }
 

@@ -194,6 +194,7 @@ package final class Statement {
             if code == SQLRETURN(SQL_NO_DATA) { return (value, false) }
             try check(code)
             if indicator == SQLLEN(SQL_NULL_DATA) { return (nil, false) }
+            // `indicator` is the bytes that were left before this chunk, or negative if unknown.
             let isLast = indicator >= 0 && Int(indicator) <= Self.chunkLimit * size
             value += chunk.prefix(isLast ? Int(indicator) / size : Self.chunkLimit)
             guard value.count <= limit else { return (Array(value.prefix(limit)), true) }

@@ -9,7 +9,7 @@ package enum CgroupHeadroom {
     private static let spareBytes: Int64 = 16 << 20
     /// With this many times the spare amounts left, no limit is near.
     private static let ampleMargin: Int64 = 64
-    /// Until when no limit can have been reached by the tasks that are started in the meantime.
+    /// Until this time the limits are not read again, because the last check found ample room.
     private static let ampleUntil = Mutex<MonotonicInstant?>(nil)
 
     /// Like ``shortage(below:margin:)``, but reads only ten times a second while no limit is near.
@@ -27,7 +27,7 @@ package enum CgroupHeadroom {
     package static func shortage(below root: String = "", margin: Int64 = 1) -> String? {
         for line in FileStore.kernelText(root + "/proc/self/cgroup").split(separator: "\n") {
             let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
-            // Version 2 has one tree, which has no name.
+            // A line is `id:controller:path`; in cgroup version 2 the controller is empty.
             guard fields.count == 3, ["", "memory", "pids"].contains(fields[1]) else { continue }
             let (controller, steps) = (fields[1], fields[2].split(separator: "/"))
             let tree = root + "/sys/fs/cgroup/\(controller)"

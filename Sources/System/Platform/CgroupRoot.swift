@@ -22,11 +22,9 @@ package struct CgroupRoot: Equatable, Sendable {
     /// Whether the runs' cgroups can limit the number of processes.
     package let hasProcesses: Bool
 
-    /// Creates the parent cgroup for runs, and tests it by creating a child.
+    /// Creates the parent cgroup for runs as `name` under this process's own, and tests it.
     ///
     /// Under systemd this needs `Delegate=yes` in the unit, since systemd otherwise owns the tree.
-    ///
-    /// `name` is the name of the new cgroup under this process's own.
     ///
     /// - Throws: ``SystemError`` saying what is missing, in which case runs get no cgroups.
     package init(named name: String, _ occupancy: Occupancy = .shared) throws(SystemError) {
@@ -75,14 +73,13 @@ package struct CgroupRoot: Equatable, Sendable {
     /// Creates the parent cgroup for runs, and enables the available controllers.
     ///
     /// No controller may be enabled below a non-root cgroup that has processes of its own. The
-    /// kernel refuses some, and others make the subtree threaded, so that no process can be placed
-    /// in it.
+    /// kernel refuses some, and others make the subtree threaded, so that it accepts no process.
     ///
     /// - SeeAlso: <https://docs.kernel.org/admin-guide/cgroup-v2.html>, "Threads" and "No Internal
     ///   Process Constraint".
     private static func prepare(_ path: String, below own: String) throws(SystemError) {
         try FileStore.makeFolder(path, mode: 0o755)
-        let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0
+        let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0  // Only the root lacks it.
         if !isRoot, FileStore.kernelText(path + "/cgroup.type").hasPrefix("domain invalid") {
             // The subtree is threaded: releases up to 0.1.0 caused that, and it outlives them.
             bestEffort { try CgroupFolder(path: own).set("cgroup.subtree_control", to: "-pids") }
@@ -162,8 +159,7 @@ package struct CgroupRoot: Equatable, Sendable {
         return folder
     }
 
-    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes
-    /// `folder`.
+    /// Removes `folder` after moving its processes to this process's cgroup, free of limits.
     package func release(_ folder: CgroupFolder) {
         // Processes forked meanwhile are caught by the next iteration.
         for _ in 0..<100 {
@@ -197,7 +193,7 @@ package struct CgroupRoot: Equatable, Sendable {
             guard halves.count == 2, halves[1].hasPrefix("cgroup2 "), fields.count > 4 else {
                 continue
             }
-            // A container may see only a part of the tree.
+            // Field 3 is the mounted subtree (a container may see only a part); 4 is its location.
             let root = fields[3] == "/" ? "" : fields[3]
             guard own == root || own.hasPrefix(root + "/") else { continue }
             let rest = own.dropFirst(root.count)

@@ -10,7 +10,6 @@ package struct ChildCommand: Equatable, Sendable {
     package var arguments: [String]
     /// The whole environment.
     package var environment: [String: String]
-    /// The working directory.
     package var directory: String?
     /// The bytes for standard input, or `nil` for `/dev/null`.
     package var input: [UInt8]?

@@ -15,7 +15,7 @@ extension TaskLimits {
             guard let value = value.map(UInt64.init(clamping:)) else { return }
             limits.append((name, clinux_limit(resource: resource, value: value, grace: grace)))
         }
-        // From <asm-generic/resource.h>, which Swift sees as values of an enumeration.
+        // These are the RLIMIT_* numbers of <asm-generic/resource.h>, which Swift sees as an enum.
         add("memory", 2, memory)
         // The kernel sends SIGXCPU at the soft limit and KILL at the hard one.
         add("cpu", 0, cpuTime.map { Int($0.components.seconds) }, grace: 1)

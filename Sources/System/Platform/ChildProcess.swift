@@ -150,7 +150,7 @@ package final class ChildProcess: Sendable {
     package func endTree(_ signal: EndSignal, in snapshot: ProcessSnapshot = ProcessSnapshot()) {
         let members: [ProcessEntry]? = state.withLock { state in
             guard !state.isReleased else { return nil }
-            if signal == .kill { cgroup?.kill() }
+            if signal == .kill { cgroup?.kill() }  // Only KILL can be sent to a whole cgroup.
             let cgroupMembers = signal == .terminate ? cgroup?.members : nil
             state.tree.signalGroup(signal)
             return cgroup == nil ? state.tree.members(in: snapshot) : cgroupMembers
@@ -166,8 +166,7 @@ package final class ChildProcess: Sendable {
     /// - Parameter snapshot: A shareable snapshot taken after the child exited, used only if there
     ///   is no cgroup.
     /// - Returns: `true` is final once the child has exited, since only the tree's processes can
-    ///   add to it. The result is also `false` if this process has no descriptors left to check
-    ///   with.
+    ///   add to it. The result is also `false` if no descriptors are left for the check.
     package func isTreeGone(in snapshot: ProcessSnapshot = ProcessSnapshot()) -> Bool {
         if let cgroup, cgroup.isPopulated { return false }
         let processes = state.withLock { state in
@@ -253,7 +252,7 @@ package final class ChildProcess: Sendable {
             let failure = found < 0 ? SystemError.last(while: work) : nil
             loop.unwatch(exitDescriptor)
             state.hasExited = true
-            if failure != nil { state.tree.loseSession() }
+            if failure != nil { state.tree.loseSession() }  // Its pid may have been reused.
             guard !state.isReleased else {
                 reap(&state)
                 return nil

@@ -18,7 +18,6 @@ package final class DatagramBuffer {
         bytes = [UInt8](repeating: 0, count: maxLength * Self.count)
     }
 
-    /// The result of a receive call.
     package enum Receipt: Equatable, Sendable {
         /// The number of datagrams received, at least one; more may be queued.
         case datagrams(Int)

@@ -8,15 +8,13 @@ package enum DiskSpace {
 
     /// Whether the disk of `path` has less than the reserve free; `false` if unknown.
     ///
-    /// Takes about a microsecond.
-    ///
-    /// `pendingBytes` is the number of bytes already accepted but not yet written.
+    /// Takes about a microsecond. `pendingBytes` have been accepted but not yet written.
     package static func isLow(at path: String, pending pendingBytes: Int64 = 0) -> Bool {
         bytes(at: path).map { isLow(free: $0.free - pendingBytes, of: $0.total) } ?? false
     }
 
-    /// The free bytes of the disk of `path` beyond the reserve, and always a little of those that
-    /// are left; `nil` if unknown.
+    /// The free bytes of the disk of `path` beyond the reserve, but at least 1/64 of all its free
+    /// bytes; `nil` if unknown.
     package static func spareBytes(at path: String) -> Int64? {
         bytes(at: path).map { free, total in max(free - min(reserve, total / 4), free / 64) }
     }

@@ -128,9 +128,7 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     /// Calls `callback` on the loop's thread whenever `descriptor` can be read.
     ///
-    /// Lasts until ``unwatch(_:)``.
-    ///
-    /// The caller keeps the descriptor open for as long as it is watched.
+    /// This lasts until ``unwatch(_:)``, and the caller keeps the descriptor open until then.
     package func watch(_ descriptor: Int32, readable callback: @escaping Callback) {
         state.withLock { $0.readers[descriptor] = callback }
         let code = clinux_epoll_set(epoll, EPOLL_CTL_ADD, descriptor, EPOLLIN.rawValue)
@@ -167,7 +165,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     private func runUntilStopped() {
-        thread.withLock { $0 = $0 ?? (pthread_self(), false) }
+        thread.withLock { $0 = $0 ?? (pthread_self(), false) }  // `init` may not have set it yet.
         defer {
             // A thread that nobody joins would keep its stack for ever.
             if thread.withLock({ $0.take()?.isJoined }) == false { pthread_detach(pthread_self()) }

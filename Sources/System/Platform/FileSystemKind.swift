@@ -3,8 +3,7 @@ internal import Glibc
 
 /// Detects network file systems, on which file locks are unreliable, and measures single files.
 package enum FileSystemKind {
-    /// The `statfs(2)` magic numbers of file systems whose locks or shared memory do not reach all
-    /// clients.
+    /// `statfs(2)` magic numbers of file systems whose locks or shared memory are not fully shared.
     private static let shared: [UInt32: String] = [
         0x6969: "NFS", 0x517B: "SMB", 0xFF53_4D42: "SMB", 0xFE53_4D42: "SMB",
         0x0102_1997: "9p", 0x6573_5546: "FUSE or virtiofs", 0x00C3_6400: "Ceph",

@@ -119,7 +119,7 @@ extension HostUser {
             unsafe pointer.map { unsafe String(cString: $0) } ?? ""
         }
         let name = unsafe text(entry.pw_name)
-        var count: Int32 = 32
+        var count: Int32 = 32  // getgrouplist(3) fails and raises this if it is too low.
         var groups = [gid_t](repeating: 0, count: Int(count))
         while unsafe getgrouplist(name, entry.pw_gid, &groups, &count) < 0, count <= 65_536 {
             groups = [gid_t](repeating: 0, count: max(groups.count * 2, Int(count)))

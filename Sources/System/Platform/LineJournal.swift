@@ -69,7 +69,7 @@ package final class LineJournal {
         let next = try Descriptor.create(draft, O_TRUNC | O_APPEND, mode: 0o600)
         let sizeBefore = size
         do throws(SystemError) {
-            size = 0
+            size = 0  // `put` adds the bytes that it writes.
             try put(kept, to: next)
             guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
         } catch {

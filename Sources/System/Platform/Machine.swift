@@ -8,7 +8,7 @@ package enum Machine {
 
     package static var processID: Int32 { getpid() }
 
-    /// The host's name without its domain.
+    /// The host's name without its domain, that is, up to the first dot (0x2E).
     package static var hostName: String {
         var buffer = [UInt8](repeating: 0, count: 256)
         guard unsafe gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }

@@ -33,7 +33,6 @@ package final class OpenFolder {
         }
     }
 
-    /// Removes the folder at `path` if nothing is in it.
     package static func removeIfEmpty(_ path: String) { unsafe rmdir(path) }
 
     package var ownerID: UInt32? { status?.st_uid }

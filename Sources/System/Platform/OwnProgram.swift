@@ -25,7 +25,7 @@ package enum OwnProgram {
 
     /// Whether another release or build has been installed in its place.
     package static var isReplaced: Bool {
-        guard FileStore.realPath(path) != nil else { return true }
+        guard FileStore.realPath(path) != nil else { return true }  // Its file has been deleted.
         guard let folder, let current = FileStore.realPath(folder + "/../current") else {
             return false
         }

@@ -7,6 +7,7 @@ internal import Synchronization
 @safe package final class PendingChild: @unchecked Sendable {
     private enum Phase { case expected, begun, cancelled }
 
+    /// The child writes its process id here; it is 0 before that.
     let announcement = UnsafeMutablePointer<pid_t>.allocate(capacity: 1)
     private let phase = Mutex(Phase.expected)
 

@@ -31,7 +31,6 @@ package struct ProcessEntry: Hashable, Sendable {
         self.startTime = startTime
     }
 
-    /// Whether this entry is the current process.
     package var isOwn: Bool { processID == getpid() }
 }
 

@@ -23,8 +23,7 @@ package struct ProcessTree: Equatable, Sendable {
         self.marker = marker
     }
 
-    /// Returns the run's processes in `snapshot`, including zombies, and records them for later
-    /// snapshots.
+    /// Returns the run's processes in `snapshot`, zombies too, and records them for later calls.
     ///
     /// - Complexity: O(members), once `snapshot` has been taken.
     package mutating func allProcesses(in snapshot: ProcessSnapshot) -> [ProcessEntry] {

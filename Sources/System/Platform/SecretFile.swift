@@ -8,8 +8,7 @@ package enum SecretFile {
     /// The reason that a secret's file is rejected.
     package enum ReadError: Error, Equatable, Sendable {
         case unreadable(SystemError)
-        /// The file is outside the allowed folders; the value is its path after any link
-        /// resolution.
+        /// The file is outside the allowed folders; the value is the path that was checked.
         case elsewhere(String)
         /// The file is in a folder that is reserved for others.
         case reserved

@@ -26,8 +26,7 @@ extension Socket {
         return Socket(try checked(descriptor, to: "connect to \(folder)/\(name)"))
     }
 
-    /// Creates a connected pair: a non-blocking socket for this process, a blocking one for a
-    /// child.
+    /// Creates a connected pair: a non-blocking end for this process, a blocking one for a child.
     package static func pair() throws(SystemError) -> (own: Socket, childs: Socket) {
         var ends: [Int32] = [-1, -1]
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)

@@ -98,8 +98,7 @@ package final class Socket: Sendable {
         }
     }
 
-    /// Returns how many of `bytes` were written, 0 if the buffer is full, or `nil` if the
-    /// connection broke.
+    /// Returns the number of bytes written: 0 if the buffer is full, `nil` if the connection broke.
     package func write(_ bytes: ArraySlice<UInt8>) -> Int? {
         let count = unsafe bytes.withUnsafeBytes {
             unsafe Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))

@@ -28,7 +28,6 @@ package struct SocketAddress: Hashable, Sendable {
         self.port = port
     }
 
-    /// The same host at another port.
     package func at(port: UInt16) -> Self {
         Self(high: high, low: low, isIPv4: isIPv4, port: port)
     }
@@ -126,7 +125,7 @@ package struct SocketAddress: Hashable, Sendable {
 extension SocketAddress: CustomStringConvertible {
     package var description: String {
         var text = [UInt8](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        let host = isIPv4 ? [low << 32] : [high, low]
+        let host = isIPv4 ? [low << 32] : [high, low]  // For IPv4, the first four bytes are read.
         unsafe inet_ntop(family, host.map(\.bigEndian), &text, socklen_t(text.count))
         let name = String(decoding: text.prefix { $0 != 0 }, as: UTF8.self)
         return isIPv4 ? "\(name):\(port)" : "[\(name)]:\(port)"

@@ -33,7 +33,7 @@ package enum Terminal {
 
     /// Writes all of `bytes` to standard output, for data that is worthless if a part is missing.
     package static func deliver(_ bytes: [UInt8]) throws(SystemError) {
-        guard !Descriptor.write(bytes, to: STDOUT_FILENO) else { return }
+        guard !Descriptor.write(bytes, to: STDOUT_FILENO) else { return }  // All was written.
         throw .last(while: "write standard output")
     }
 

@@ -34,8 +34,7 @@ package struct TrustedFile: Equatable, Sendable {
         var status = stat()
         // Check first, since merely opening a device can have side effects.
         if unsafe stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG { throw irregular }
-        // A pipe or terminal swapped in meanwhile must not block us or become our controlling
-        // terminal.
+        // A pipe or terminal swapped in meanwhile must not block or become a controlling terminal.
         let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY, 0)
         if descriptor < 0, errno == ENOENT { return nil }
         try checked(descriptor, to: "open \(path)")

@@ -111,6 +111,7 @@ extension Connection {
         }
         let sendCode = unsafe Values(step.parameters).withPointers { values, lengths, formats in
             let count = Int32(step.parameters.count)
+            // The last argument, 1, asks for results in binary format.
             return isPrepared
                 ? unsafe PQsendQueryPrepared(open, name, count, values, lengths, formats, 1)
                 : unsafe PQsendQueryParams(
@@ -189,7 +190,7 @@ private struct Values {
                 guard let start, let base = unsafe base else { return nil }
                 return unsafe base + start
             }
-            let formats = [Int32](repeating: 1, count: starts.count)
+            let formats = [Int32](repeating: 1, count: starts.count)  // 1 means binary.
             return unsafe body(pointers, lengths, formats)
         }
     }

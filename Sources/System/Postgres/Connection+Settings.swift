@@ -21,8 +21,7 @@ extension Connection {
             (SELECT oid FROM pg_database WHERE datname=current_database()))
         """
 
-    /// Whether the connection goes through a pooler, where session state cannot be relied on beyond
-    /// one transaction.
+    /// Whether a pooler is in between, so that session state may last for only one transaction.
     package var isPooled: Bool { pooling != nil }
 
     /// Makes all later statements run in `schema` with `settings`, whose values are SQL.
@@ -50,6 +49,7 @@ extension Connection {
             settings["default_transaction_isolation"] = "'read committed'"
             settings["default_transaction_read_only"] = "'off'"
         }
+        // The last argument of `set_config` limits a setting to the current transaction.
         let calls = settings.map { "set_config('\($0)', \($1), \(!isDirect))" }
             .sorted().joined(separator: ", ")
         guard !isDirect else {
@@ -68,6 +68,7 @@ extension Connection {
 
     /// Whether the pooler tracks prepared statements, which shows in its renaming them.
     private func poolerTracksStatements(until deadline: Deadline) throws(PostgresError) -> Bool {
+        // The statement looks itself up, to see whether the server knows it by the name we gave it.
         let sql = "SELECT name FROM pg_prepared_statements WHERE statement=$1"
         let rows = try run([.once("BEGIN"), Step(sql, [.text(sql)])], until: deadline)[1]
         let own = prepared.removeValue(forKey: sql) ?? ""

@@ -45,7 +45,7 @@ package final class Connection {
         while let host = candidates.popFirst() {
             let now = ContinuousClock.now
             if let resolved = host.resolved(within: min(hostTimeout, now.duration(to: deadline))) {
-                candidates = resolved + candidates
+                candidates = resolved + candidates  // Try each of the name's addresses next.
                 continue
             }
             // Divide the remaining time among the remaining candidates.
@@ -54,7 +54,7 @@ package final class Connection {
             do throws(PostgresError) {
                 unsafe handle = try Self.open(host, of: address, buffer, until: limit)
                 endpoint = host.description
-                _ = buffer.removeAll()
+                _ = buffer.removeAll()  // Discard the notices sent while connecting.
                 try require(address.wanted, at: host, until: limit)
                 return
             } catch {
@@ -64,6 +64,7 @@ package final class Connection {
             if ContinuousClock.now >= deadline { break }
         }
         let failure = Self.summary(of: failures, work: "connecting to \(address)")
+        // The host names of an ambiguous URL may be parts of a password, so they are not shown.
         guard address.isAmbiguous else { throw failure }
         let advice = "cannot connect. Escape the URL's / and @ in a password as %2F and %40"
         throw PostgresError(
@@ -74,7 +75,7 @@ package final class Connection {
         )
     }
 
-    /// Throws unless the server is as `wanted`; it is asked, since a pooler repeats old greetings.
+    /// Throws unless the server is as `wanted`, by a query, since a pooler may report stale state.
     private func require(
         _ wanted: ServerAddress.Wanted,
         at host: ServerAddress.Host,
@@ -86,7 +87,7 @@ package final class Connection {
             pg_backend_pid()::int8
             """
         let state = try run([.once(query)], until: deadline)[0].first
-        // Behind a pooler, another client may have left the session read-only.
+        // A pooler reports a different process id, and its sessions may have been left read-only.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
         let isStandby = state?.flag(0) != false
         let refusesWantedWrites = wanted == .writable && isDirect && state?.flag(1) != false
@@ -171,7 +172,7 @@ package final class Connection {
         var events = Int16(POLLIN)
         switch unsafe PQflush(open) {
         case 0: break
-        case 1: events |= Int16(POLLOUT)
+        case 1: events |= Int16(POLLOUT)  // Some output is still unsent.
         default: throw closeWithError(work)
         }
         guard unsafe Self.wait(on: PQsocket(open), for: events, until: deadline) else {

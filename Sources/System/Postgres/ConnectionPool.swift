@@ -81,6 +81,7 @@ package final class ConnectionPool: Sendable {
                 entry.priority = priority
                 return entry
             } catch {
+                // Lower the limit to the connections that remain, and wait for one of them.
                 let others = change { state in
                     state.queue.leave(priority)
                     let others = state.queue.admittedCount + state.idle.count

@@ -4,7 +4,6 @@ internal import Vocabulary
 ///
 /// Several stores may share a database, each in its own schema.
 package struct SchemaAddress: Sendable {
-    /// The names of all options of the URL.
     package static let options = ServerAddress.options.union(ownOptions)
     private static let ownOptions = ["schema", "connections", "durability", "target_session_attrs"]
 
@@ -61,6 +60,7 @@ package struct SchemaAddress: Sendable {
             )
         }
         ignoredOptions = Self.ignoredOptions(of: url)
+        // Even `any` requires the primary; it only permits one that is read-only by default.
         let wanted: ServerAddress.Wanted =
             url["target_session_attrs"] == "any" ? .primary : .writable
         url.options.removeAll { Self.ownOptions.contains($0.name) }

@@ -21,7 +21,7 @@ package final class Connection {
     ///
     /// A newly created file is readable only by its owner.
     package init(path: String, isReadOnly: Bool = false) throws(SQLiteError) {
-        _ = Self.keepsNoStatistics
+        _ = Self.keepsNoStatistics  // Configures SQLite once, before the first connection opens.
         var opened: OpaquePointer?
         if !isReadOnly, path != ":memory:" { PrivateFile.create(path) }
         let mode = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE

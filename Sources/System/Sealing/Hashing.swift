@@ -80,7 +80,6 @@ package struct IncrementalHMAC: Sendable {
         unsafe crypto_auth_hmacsha256_init(&state, key, key.count)
     }
 
-    /// Adds the next piece of the message.
     package mutating func append(_ bytes: [UInt8]) {
         unsafe crypto_auth_hmacsha256_update(&state, bytes, UInt64(bytes.count))
     }

@@ -29,9 +29,7 @@ package struct SecretKey: Sendable {
         self = key
     }
 
-    /// The key as 44 characters of padded base64.
-    ///
-    /// Write it only to where the key is stored.
+    /// The key as 44 characters of padded base64; write it only to where the key is stored.
     package var base64: String { Base64.text(bytes) }
 
     /// A one-way fingerprint of 16 hexadecimal digits, which lets people compare keys.

@@ -78,9 +78,11 @@ struct ForeignImport: CommandHandler {
     /// Such a job is either still paused or was resumed by a user, and must keep that state.
     private func checkByDryRun(_ jobs: inout [ImportedJob]) async throws(Failure) {
         var unpaused = jobs
+        // A job is not paused if all of its differences are accepted.
         for index in unpaused.indices { unpaused[index].accepted = Set(Difference.allCases) }
         var acceptedItems: [Value] = []
         var keepingTask: Set<String> = []
+        // A stack of the batches that remain to be tried, each as indices into `jobs`.
         var batches = [jobs.parentsFirst.filter { jobs[$0].refusal == nil }[...]]
         if let refusal = ApplySize.refusal(of: batches[0].map { jobs[$0].manifest }) {
             throw refusal

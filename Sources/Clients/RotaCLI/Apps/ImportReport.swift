@@ -16,8 +16,7 @@ struct ImportReport {
         items.isEmpty ? nil : "Skipped: \(items.map(\.sanitized).listed(atMost: 10))."
     }
 
-    /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
-    /// readers.
+    /// Returns the report; `showsAllFields` adds the fields that need no attention.
     func text(showsAllFields: Bool) -> String {
         // Jobs whose behaviour changes come first, then refused jobs, then the rest.
         func rank(_ job: ImportedJob) -> Int {
@@ -91,6 +90,7 @@ struct ImportReport {
         let sign = job.differences.isEmpty ? styler.apply(.good, "+") : styler.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")
         let pause =
+            // `isExistingPaused` is `nil` unless a paused or imported job has this name.
             switch (job.isExistingPaused, job.isPaused) {
             case (true?, _): "(stays paused)"
             case (nil, true): "(paused, like the original)"

@@ -4,7 +4,6 @@ internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The commands under `rota worker`.
 struct WorkerCommands: CommandHandler {
     static let worker = Noun.worker.argument("The worker's name, as shown by worker list")
 

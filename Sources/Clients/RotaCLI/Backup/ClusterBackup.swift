@@ -105,7 +105,7 @@ struct ClusterBackup: CommandHandler {
                 : "If the old cluster is still running, stop it now, or both will start every job."
         )
         let (taken, revision) = try await send(file, at: path, with: recovery)
-        api.forgetMissingTenant()
+        api.forgetMissingTenant()  // The restore may have created the tenant.
         session.clearProgress()
         var members = summary.members(file: path)
         members["taken"] = .of(taken)

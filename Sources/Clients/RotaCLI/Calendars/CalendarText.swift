@@ -13,7 +13,7 @@ extension SpecTree<CalendarSpec> {
         value.texts(DayCalendar.name(of: path))
     }
 
-    /// Returns the days that the calendar includes.
+    /// Returns the days that the calendar includes; re-encoding the spec reveals unparsed entries.
     ///
     /// - Throws: If a newer master returned an entry that this release cannot parse.
     func days() throws(Failure) -> DaySet {

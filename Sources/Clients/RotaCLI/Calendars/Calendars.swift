@@ -52,7 +52,6 @@ struct Calendars: CommandHandler {
         try await api.get(Endpoints.calendar(given.argument("NAME") ?? ""))
     }
 
-    /// Formats the calendar's details that are printed above its year.
     private func head(_ calendar: Encoded<CalendarView>, _ page: YearPage) -> String {
         let spec = calendar.spec
         let status = calendar.status ?? CalendarView.Status()

@@ -51,7 +51,8 @@ struct AttentionSection: CommandHandler {
     /// Replaces the problems of a tenant's jobs that have one known cause by a single item.
     private static func folding(_ items: [AttentionView]) -> [AttentionView] {
         func groupKey(_ item: AttentionView) -> [String?]? {
-            // A job's problem has an upstream job's as its cause only within one chain.
+            // Only unsilenced problems of jobs fold, and only if their known cause is not a job's
+            // problem, since such a cause applies only within one chain.
             guard !item.job.isEmpty, item.silence == nil, item.cause?.known?.isOfJob == false else {
                 return nil
             }

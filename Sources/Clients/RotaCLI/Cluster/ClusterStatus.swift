@@ -43,7 +43,7 @@ struct ClusterStatus: CommandHandler {
         var page = try await api.get(Endpoints.members())
         var items = page.items
         var cursor = ""
-        while let next = page.next, next > cursor {
+        while let next = page.next, next > cursor {  // Stop if the cursor does not advance.
             cursor = next
             page = try await api.get(Endpoints.members(query: PageQuery(limit: nil, cursor: next)))
             items += page.items

@@ -125,6 +125,7 @@ struct Contexts: CommandHandler {
     private func existingName(in file: ContextFile) throws(Failure) -> String {
         let name = given.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
+        // The context of `rota dev` is not in the file, and gets an error of its own.
         guard name == DevContextFile.contextName, session.system.devCluster() != nil else {
             throw Noun.context.missing(name)
         }

@@ -53,7 +53,6 @@ enum MemberTable {
         return "\(load.running)/\(load.slots)+\(member.openRuns - load.running)"
     }
 
-    /// Returns how many revisions the member's copy of the job list lags.
     private static func behind(_ member: MemberView) -> Cell {
         guard let count = member.lag else { return Cell("-", .dim) }
         return count == 0 ? Cell("0") : Cell("\(count)", .warning)

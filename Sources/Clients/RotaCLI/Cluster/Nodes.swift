@@ -3,7 +3,6 @@
 internal import API
 internal import Vocabulary
 
-/// Commands about nodes.
 struct Nodes: CommandHandler {
     static let deadline = TimeOption.future(
         "deadline",

@@ -31,7 +31,7 @@ struct CrontabRequests: CommandHandler {
                 }
             }
             if reasons.isEmpty { return changed }
-            plan.refuse(reasons)
+            plan.refuse(reasons)  // The remaining jobs are then validated again.
         }
         return []
     }
@@ -76,7 +76,7 @@ struct CrontabRequests: CommandHandler {
         session.printNote(
             "  cron still runs these lines. Remove them from the crontab, or they run twice."
         )
-        // After an earlier import, that command would delete its jobs too.
+        // Offer the undo command only if all jobs are new, or it would delete earlier ones too.
         guard all.count(of: .create) == all.results.count else { return }
         session.printNote("  To undo the import: \(plan.undoCommand)")
     }

@@ -71,7 +71,7 @@ struct Dev: Sendable {
         }
         let listener = Task {
             for await _ in signals.requests {
-                // The kernel terminates the members when this process exits.
+                // A second signal exits at once; the kernel then terminates the members.
                 if clusterTask.isCancelled { Terminal.exit(ExitCode.failed.rawValue) }
                 clusterTask.cancel()
             }

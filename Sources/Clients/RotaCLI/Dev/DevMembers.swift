@@ -77,6 +77,7 @@ actor DevMembers {
         // Log to a file, not a pipe: a runner keeps writing after its node is killed.
         var command = ChildCommand(
             program: "/bin/sh",
+            // The shell gets the log file as `$0`, and the command to execute as `$@`.
             arguments: ["-c", #"exec "$@" >>"$0" 2>&1"#, plan.logFile(of: member), program]
                 + plan.arguments(of: member),
             environment: system.environment

@@ -35,7 +35,7 @@ package struct DevPlan: Sendable {
             let name = members.isEmpty ? "m1" : Self.nodeName(members.count)
             members.append(Member(name: name, isMaster: members.isEmpty, port: port))
         }
-        guard members.count > count else { return nil }
+        guard members.count > count else { return nil }  // `count` excludes the master.
         self.folder = folder
         master = members[0]
         nodes = Array(members.dropFirst())

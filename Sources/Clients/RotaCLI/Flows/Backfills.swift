@@ -4,7 +4,6 @@ internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The commands under `backfill`.
 struct Backfills: CommandHandler {
     static let id = Noun.backfill.argument("The backfill's id, as shown by backfill list")
     static let job = Noun.job.option("List only this job's backfills")
@@ -94,6 +93,7 @@ struct Backfills: CommandHandler {
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
         session.print(status.value, as: status.title, facts: facts)
         guard format.isForPeople, let all = status.items else { return }
+        // If there are too many to show, those that succeeded are left out first.
         let items = all.count > Self.shownLimit ? all.filter { $0.state != .succeeded } : all
         guard !items.isEmpty else { return }
         let columns: [ListColumn<Status.Item>] = [

@@ -36,8 +36,7 @@ struct Chains: CommandHandler {
         return try await sendAndReport(request, to: "kill", done: "kill requested")
     }
 
-    /// Sends `request` and lists the affected jobs or, with `--wait`, waits for the chain to
-    /// finish.
+    /// Sends `request` and lists the affected jobs or, with `--wait`, waits for the chain to end.
     private func sendAndReport(
         _ request: EndpointRequest<ChainActionView>,
         to verb: String,

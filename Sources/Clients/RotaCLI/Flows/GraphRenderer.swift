@@ -25,7 +25,7 @@ struct GraphRenderer {
         func safe(_ text: String) -> String { text.sanitized.filter { !"<>&\"\\".contains($0) } }
         scheduledTime = graph.scheduledTime?.description ?? ""
         jobs = graph.items.map { item in
-            let run = item.run ?? nil
+            let run = item.run ?? nil  // Flattens a double optional.
             let approval = run?.approval
             let notes = [
                 run?.id.text, item.note, approval?.question,
@@ -92,6 +92,7 @@ struct GraphRenderer {
 
     var svg: String {
         // In pixels: a character takes 8, a box is 44 high, and an edge meets it halfway up.
+        // Columns are 70 apart, rows are 20 apart, and the picture has a margin of 10.
         let width = 24 + 8 * max(9, jobs.map(\.name.count).max() ?? 0)
         let corner = { (job: Job) in (x: 10 + job.column * (width + 70), y: 10 + job.row * 64) }
         var (edges, boxes) = ("", "")

@@ -27,7 +27,6 @@ struct Repairs: CommandHandler {
 
     let session: Session
 
-    /// Shows what a retry of each of the runs would do.
     func plan(_ ids: [String]) async throws(Failure) -> ExitCode {
         let plans = try await plans(ids)
         for warning in plans.flatMap(\.warnings) { session.warn(warning.text.sanitized) }

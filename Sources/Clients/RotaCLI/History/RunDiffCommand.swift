@@ -44,6 +44,7 @@ struct RunDiffCommand: CommandHandler {
         var facts = FactSheet(["run": given.run, "against": other.headline(times)])
         addChanges(of: diff, to: &facts)
         for edit in diff.edits { facts.add("edit", edit) }
+        // `lines` are the last new lines of the log, and may overlap with `firstLines`.
         let start = diff.lines.first?.offset ?? .max
         let earlier = added(diff.firstLines.filter { $0.offset < start })
         let lines = (earlier.isEmpty ? "" : earlier + "…\n") + added(diff.lines)

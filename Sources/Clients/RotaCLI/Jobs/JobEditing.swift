@@ -32,8 +32,7 @@ struct JobEditing: CommandHandler {
         await NodeNotice.warnIfUnknown(spec[JobSpec.name(of: \.selector)], session)
     }
 
-    /// Warns if the new job may not use the time zone that the user meant, or `--at` is in the
-    /// past.
+    /// Warns if the new job may not use the intended time zone, or `--at` is in the past.
     private func warnAboutTimes(of job: JobView, named name: String) {
         let jobZone = job.spec.read().timeZone
         if let zone = given.text(GlobalOption.zone), zone != jobZone,

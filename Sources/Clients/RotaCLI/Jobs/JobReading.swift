@@ -7,7 +7,6 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that read jobs.
 struct JobReading: CommandHandler {
     static let matching = Option.repeated(
         "match",

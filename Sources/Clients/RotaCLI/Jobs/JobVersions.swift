@@ -14,7 +14,7 @@ struct JobVersions: CommandHandler {
             let query = PageQuery(limit: nil, cursor: cursor)
             let page = try await api.get(Endpoints.jobVersions(name, query: query))
             versions += page.items
-            cursor = page.next == cursor ? nil : page.next
+            cursor = page.next == cursor ? nil : page.next  // A repeated cursor ends the loop.
         } while cursor != nil
         let title = { (version: JobVersionView) in "version/\(version.head.version)" }
         if let text = format.text(ofAll: versions, as: title) { return session.print(text) }

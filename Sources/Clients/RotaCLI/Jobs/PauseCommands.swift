@@ -90,6 +90,7 @@ struct PauseCommands: CommandHandler {
             }
             return Endpoints.resumeJob(name, query: query, body: body)
         }
+        // Returns a message if `--reason` matched no pause, so that the pauses are unchanged.
         func unmatchedReasonText(_ job: JobView) -> String? {
             guard let reason = body.reason, let old = before[job.head.name]?.status,
                 old.pause?.reason == job.status.pause?.reason,
@@ -127,6 +128,7 @@ struct PauseCommands: CommandHandler {
         let request = { Endpoints.reopenJob($0, query: $1) }
         _ = try await changeAll(by: request, or: nil) { job in
             let next = job.status.next.map { "; it runs next at \(times.absolute($0))" } ?? ""
+            // This warning remains while future times still count as run or skipped.
             let isDecided = job.status.codedWarnings.contains {
                 $0.code == Reasons.warnings.decidedAhead.code
             }
@@ -197,6 +199,7 @@ struct PauseCommands: CommandHandler {
             : "job backfill \(first.sanitized) --from \(time) --to \(time)"
         let query = RetryPlanQuery { $0.includesChain = true }
         do throws(Failure) {
+            // The plan is requested only to see whether the master refuses it as overtaken.
             _ = try await api.get(Endpoints.planRetry(run.id, query: query))
             return false
         } catch {

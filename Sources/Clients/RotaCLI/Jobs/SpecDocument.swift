@@ -6,7 +6,6 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Builds the `spec` of a job.
 enum SpecDocument {
     static let once = TimeOption.future("at", "Run once at this time, such as tomorrow 06:00")
     static let scheduleOption = Option.text(
@@ -58,7 +57,6 @@ enum SpecDocument {
         return .object(spec.members)
     }
 
-    /// Returns the policy fields for overlapping runs, missed runs and node loss.
     static func policies(_ given: Invocation) throws(Failure) -> [String: Value] {
         let options: KeyValuePairs<String, PartialKeyPath<JobSpec>> = [
             "overlap": \.overlap, "misfire": \.misfire, "node-loss": \.nodeLoss,
@@ -138,7 +136,6 @@ enum SpecDocument {
         return rules.members
     }
 
-    /// Returns the fields for dependencies, shards, cooldown and pool.
     private static func flow(_ given: Invocation) -> [String: Value] {
         var flow = WrittenFields<FlowSpec>()
         flow[\.after] = given.listValue("after")
@@ -148,7 +145,6 @@ enum SpecDocument {
         return flow.members
     }
 
-    /// Returns the kind and the fields of the job's task.
     private static func task(_ session: Session) throws(Failure) -> (TaskKind, Value) {
         let given = session.invocation
         let command = try ShellOptions.command(given, in: session.system)
@@ -204,15 +200,12 @@ enum SpecDocument {
 }
 
 extension Invocation {
-    /// Returns a string option as a field value, or `nil` if it was not given.
     func textValue(_ option: String) -> Value? { text(option).map(Value.string) }
 
-    /// Returns a duration option as a field value, or `nil` if it was not given.
     func durationValue(_ option: String) -> Value? {
         duration(option).map { .string(DurationText.format($0)) }
     }
 
-    /// Returns an integer option as a field value, or `nil` if it was not given.
     func numberValue(_ option: String) -> Value? { number(option).map { .of($0) } }
 
     /// Returns a repeated option as a list, or `nil` if it was not given.

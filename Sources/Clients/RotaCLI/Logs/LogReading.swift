@@ -5,7 +5,6 @@ internal import CommandTable
 internal import Synchronization
 internal import Vocabulary
 
-/// The command that shows logs.
 struct LogReading: CommandHandler {
     private static let pageBytes = 1 << 20
     /// The first page is smaller, so that a log of any size starts printing immediately.

@@ -53,8 +53,7 @@ final class LogWriter: Sendable {
     private let streams: [LogLineView.Stream]
     private let state: Mutex<State>
 
-    /// Creates a writer that, given `tailLimit`, keeps only that many last lines until
-    /// ``release()``.
+    /// Creates a writer that keeps only the last `tailLimit` lines, if given, until ``release()``.
     init(_ session: Session, tailLimit: Int? = nil, _ form: LogForm) {
         self.session = session
         self.form = form
@@ -233,7 +232,7 @@ final class LogWriter: Sendable {
         if offset == state.lastOffset {
             if state.receivedSinceResume < state.seenAtLast {
                 state.receivedSinceResume += 1
-                return false
+                return false  // This line was already received before the reconnect.
             }
             state.seenAtLast += 1
         } else {

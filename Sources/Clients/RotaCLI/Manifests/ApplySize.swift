@@ -48,7 +48,7 @@ enum ApplySize {
                 bytes = 0
                 written = []
             }
-            bytes += cost()
+            bytes += cost()  // Computed again, since a new batch has reset `written`.
             batches[batches.count - 1].append(manifest)
         }
         for manifest in manifests where !isJob(manifest) { add(manifest) { size(of: manifest) } }

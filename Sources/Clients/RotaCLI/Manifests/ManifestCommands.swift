@@ -83,7 +83,7 @@ struct ManifestCommands: CommandHandler {
             let items = try ManifestFiles.read(session)
             return show(try await dryRun(items, pruning: ApplyQuery(given)))
         } catch {
-            throw error.withUsageExitCode
+            throw error.withUsageExitCode  // Exit code 1 is reserved for differences.
         }
     }
 

@@ -140,6 +140,7 @@ struct Channels: CommandHandler {
         guard PolicySpec.suggested(for: channel, called: name) != nil else { return nil }
         guard try await api.objects(of: .policy).isEmpty else { return nil }
         let offer = "Notify \(name) whenever jobs fail or cannot run"
+        // `confirm` throws if the offer is not accepted, which is no error here.
         guard ifSuccessful({ try session.confirm(offer) }) != nil else { return nil }
         let kinds = try await PolicyOffer.kinds(session)
         if channel.type?.medium == .mail, channel.recipients.isEmpty {

@@ -79,7 +79,7 @@ struct Silences: CommandHandler {
     /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
     private func matchesAnything(_ subject: String) async throws(Failure) -> Bool {
         let selector = JobSelector([subject])
-        let term = (selector.excluded + selector.included)[0]
+        let term = (selector.excluded + selector.included)[0]  // Its only term, negated or not.
         if term.matches(.init(Incident.storeSubject)) { return true }
         let query = JobsQuery(containing: term.pattern?.literal)
         let matches = { (job: JobView) in term.matches(job.candidate) }

@@ -3,8 +3,7 @@ internal import Vocabulary
 
 /// Prints the shell's completion candidates for a partial command line.
 enum CompletionResponder {
-    /// Marks an argument as completing to the field names of a tenant's spec, which needs no
-    /// master.
+    /// Marks an argument that completes to the field names of a tenant's spec, without a master.
     static let tenantKeys = "tenant key"
 
     private static let limit = 200
@@ -20,7 +19,7 @@ enum CompletionResponder {
         if let wanted {
             found = await ifAvailable { try await names(of: wanted, after: words, system) } ?? []
         }
-        var seen: Set<String> = [""]
+        var seen: Set<String> = [""]  // This drops empty words along with duplicates.
         found.removeAll { !seen.insert($0.word).inserted }
         let completion = RotaTable.table.complete(words) { _ in found }
         system.print(completion.lines.map { $0.sanitizedKeepingTab + "\n" }.joined())
@@ -38,6 +37,7 @@ enum CompletionResponder {
             // Bash splits `KEY=VALUE` at the equals sign, and the word after it is not a key.
             return words.dropLast().last == "=" ? [] : patch.keys
         }
+        // The command `status` is only a placeholder, with which the options can be parsed.
         guard let noun = Noun(.names(of: kind)),
             case .run(let plain)? = ifValid({
                 try RotaTable.table.parse(["status"] + connectionOptions(in: words))

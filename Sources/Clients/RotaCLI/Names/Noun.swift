@@ -99,7 +99,6 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// Returns the not-found error for `name`.
     func missing(_ name: String) -> Failure { notFound("There is no \(word) \(name.quoted)") }
 
     /// Returns the not-found error `what`, which suggests listing the objects of this kind.

@@ -109,6 +109,6 @@ package enum RunChoice: CaseIterable, Sendable {
         let isShapedLikeOne =
             word.utf8.count == RunID.length && word.first?.isNumber == true
             && word.allSatisfy { $0.isLetter || $0.isNumber }
-        return isShapedLikeOne || !ObjectKey.isValid(name: word)
+        return isShapedLikeOne || !ObjectKey.isValid(name: word)  // It cannot be a job's name.
     }
 }

@@ -51,7 +51,7 @@ extension Session {
         guard noun == .job else {
             return try await noun.names(with: word, self).contains { $0.word == word }
         }
-        _ = try await api.get(Endpoints.job(word))
+        _ = try await api.get(Endpoints.job(word))  // This throws if there is no such job.
         return true
     }
 

@@ -53,7 +53,7 @@ struct ObjectBatch {
         }
     }
 
-    /// For programs: each object as it now is, with the `status` that its dry run has shown.
+    /// For machine-readable output, returns the current object with the `status` of its dry run.
     ///
     /// Only the response to a change of one job says what else that change affects.
     func document(after preview: Value) async -> Value {

@@ -21,7 +21,7 @@ extension ObjectNoun {
         let chosen = try await chosenNames(by: arguments, session)
         guard chosen.count > 1 else { return chosen }
         for name in arguments where JobSelector.isName(name) {
-            _ = try await session.object(kind, name)
+            _ = try await session.object(kind, name)  // Throws if there is no such object.
         }
         return chosen
     }
@@ -64,7 +64,7 @@ extension ObjectNoun {
         if kind == .job, !selector.isByName {
             all = try await session.api.list(Endpoints.jobs()).map(\.content.candidate)
         }
-        // A mistyped exclusion would hit the very object that it was meant to spare.
+        // Throw if an excluded name does not exist, since a typo would leave its object selected.
         for term in selector.excludedNames { _ = try await session.object(kind, "\(term)") }
         var chosen: [JobSelector.Candidate] = []
         for term in selector.included {

@@ -69,7 +69,6 @@ struct ObjectDraft {
 
     private var basePath: String { path + ".base" }
 
-    /// Parses the draft and returns its spec.
     func spec() throws(Failure) -> Value {
         let manifests: [Value]
         do throws(Failure) {
@@ -104,6 +103,7 @@ struct ObjectDraft {
             # \(author) changed it in the meantime; their changes are merged into the fields you \
             did not edit.\n
             """
+        // Keep the unresolved markers of earlier merges, unless a new one replaces them.
         for line in try conflictLines()
         where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
             text += line + "\n"
@@ -143,7 +143,7 @@ struct ObjectDraft {
         let bytes = try session.system.input(path)
         // `spec()` has already rejected a file that is not valid text.
         let lines = ifValid { try TextFileDecoder.lines(of: bytes) } ?? []
-        // An indented line below the opening comments is part of a script.
+        // Markers may be indented only in the opening comments; below, such a line is script text.
         let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
         return (opening.map { String($0.trimmed) } + lines[opening.endIndex...].map { String($0) })
             .filter { $0.hasPrefix(Self.conflictMarker) }
@@ -174,7 +174,6 @@ struct SpecMerge {
             line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.sanitized): ")
         }
 
-        /// Describes the field's value on each side.
         func describe(_ author: String) -> String {
             let other = theirs.map { "set it to \(Wire.json($0))" } ?? "removed it"
             let own = mine.map { "you set it to \(Wire.json($0))" } ?? "you removed it"

@@ -102,7 +102,7 @@ extension ObjectNoun {
     /// Applies the `KEY=VALUE` arguments to the spec of each selected object.
     func set(_ session: Session) async throws(Failure) {
         let arguments = session.invocation.values(name) + session.invocation.values(edits)
-        // No name has an equals sign. If no word has one, all but the first were meant as edits.
+        // Edits begin at the first word with `=` that is not a selector, or else at the second.
         let firstEdit =
             arguments.firstIndex { $0.contains("=") && !$0.contains(/^!?(label|owner):/) } ?? 1
         let edits = Array(arguments[firstEdit...])
@@ -141,6 +141,7 @@ extension ObjectNoun {
             guard let (object, patch) = seen[name] else { return }
             previews.append(try await session.writer(kind, name).check(object, with: patch))
         }
+        // Machine output shows each changed object, so dry runs collect the documents first.
         if batch.names.count > 1, !session.settings.format.isForPeople {
             try await batch.checkAll(by: check)
         }

@@ -14,8 +14,7 @@ protocol CommandCustomizingSpec: Document {
 
 /// The commands of one object kind: the six common verbs, and any kind-specific ones.
 ///
-/// Every ``ManifestKind`` has one, which its spec can customize by adopting
-/// ``CommandCustomizingSpec``.
+/// Each ``ManifestKind`` has one; its spec can customize it as a ``CommandCustomizingSpec``.
 struct ObjectNoun: Sendable {
     typealias Object = Encoded<AnyObjectView>
 

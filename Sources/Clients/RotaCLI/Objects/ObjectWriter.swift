@@ -5,8 +5,8 @@ internal import Vocabulary
 /// Creates or updates one object; an update fails if the object has changed since it was `seen`.
 ///
 /// Jobs are updated through the job endpoints, which an app-scoped token may also use, and other
-/// kinds by applying a manifest. An encrypted value is sent as the placeholder that the master
-/// returned, which preserves it.
+/// kinds by applying a manifest. An unchanged encrypted value is sent as the placeholder that the
+/// master showed for it, which tells the master to keep the value.
 struct ObjectWriter {
     typealias Object = ObjectNoun.Object
     typealias Change = Changed<AnyObjectView>

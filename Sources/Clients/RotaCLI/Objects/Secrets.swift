@@ -96,6 +96,7 @@ extension SecretSpec: CommandCustomizingSpec {
     private static func edits(of noun: ObjectNoun, _ session: Session) throws(Failure) -> [String] {
         let arguments = session.invocation.values(noun.edits)
         let description = name(of: \.description) + "="
+        // A last argument other than `description=TEXT` might be the secret's value.
         let mayEndInValue = arguments.last?.hasPrefix(description) == false
         let setsOtherField = arguments.contains { $0.contains("=") && !$0.hasPrefix(description) }
         guard !mayEndInValue, !setsOtherField else {
@@ -117,7 +118,7 @@ extension SecretSpec: CommandCustomizingSpec {
     ) async throws(Failure) {
         let value = try value(for: secret, session)
         let spec = spec.with([name(of: \.value): .string(value)])
-        let version = Version(present?.head.version ?? 0)
+        let version = Version(present?.head.version ?? 0)  // 0 means that it must not exist.
         let change = try await session.writer(.secret, secret).save(spec, basedOn: version)
         let done = present == nil ? "added; refer to it as secret:\(secret)" : "set"
         session.report(ObjectNoun(.secret).title(secret), done, change)

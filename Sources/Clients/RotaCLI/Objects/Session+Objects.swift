@@ -46,7 +46,6 @@ extension Session {
         return tenant.map { (name, $0.spec) }
     }
 
-    /// Reports a change to the object `title`, described by `done`.
     func report(_ title: String, _ done: String, _ change: Changed<some Payload>) {
         report("\(title) \(done)", change, as: [title])
     }
@@ -70,7 +69,6 @@ extension Session {
 }
 
 extension ChangeReport {
-    /// Adds a change to the object `title`, described by `done`.
     mutating func add(_ title: String, _ done: String, _ change: Changed<some Payload>) {
         add("\(title) \(done)", revision: change.revision, object: change.response.value, as: title)
     }

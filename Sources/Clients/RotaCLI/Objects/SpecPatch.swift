@@ -44,6 +44,7 @@ struct SpecPatch {
         var patch = Value.object([:])
         for leaf in all {
             let hasNestedEdit = parentPaths.contains(leaf.path[...])
+            // An empty mapping adds nothing if another edit sets a key inside it.
             if hasNestedEdit, leaf.value.object != nil { continue }
             let fullPath = hasNestedEdit ? try fullPath(ofShort: leaf) : leaf.path
             patch.set(fullPath[...], to: leaf.value)
@@ -80,7 +81,7 @@ struct SpecPatch {
         var named: String?
         var patch = Value.null
         patch.set(path[...], to: value)
-        _ = FileReference.resolving(in: patch) { reference in
+        _ = FileReference.resolving(in: patch) { reference in  // Only finds the references.
             named = reference.path
             return nil
         }
@@ -111,8 +112,7 @@ struct SpecPatch {
     /// Returns the shorthand that the field `name` accepts in place of its mapping, if any.
     func shortForm(of name: String) -> ShortForm? { fields.first { $0.name == name }?.shortForm }
 
-    /// Returns `patch` extended to preserve values that the current spec, `present`, has in
-    /// shorthand.
+    /// Extends `patch` to preserve values that the current spec, `present`, has in shorthand.
     ///
     /// If the spec has `retries: 3`, the edit `retries.backoff=5s` must also send `retries.limit`,
     /// or a master of release 0.2.0 would drop the 3. Likewise, `after.b=failed` keeps the jobs
@@ -190,8 +190,7 @@ extension Shape {
         if parts.count > 1, parts.allSatisfy({ Shape.oneOf(entries).word(typedAs: $0) != nil }) {
             return .of(parts)
         }
-        // Leave text that starts with `[` unwrapped: it is a malformed list for the master to
-        // reject.
+        // Do not wrap text that starts with `[`: it is a malformed list for the master to reject.
         let simple = choices.filter { if case .mapping = $0 { false } else { true } }
         if simple.count == 1, case .list(let entry, count: _) = simple[0], !text.hasPrefix("[") {
             return [entry.value(typedAs: text)]

@@ -42,7 +42,7 @@ struct Audit: CommandHandler {
             query.after = Int(max(head, entries.first?.id ?? 0))
             await session.system.clock.wait(.seconds(1))
             try await ignoring(.unreachable) {
-                let newest = try await newestID()
+                let newest = try await newestID()  // Read first, so that no entry is skipped.
                 entries = try await api.list(Endpoints.audit(query: query))
                 head = newest
                 print(entries)

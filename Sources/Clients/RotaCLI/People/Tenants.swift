@@ -43,6 +43,7 @@ struct Tenants: CommandHandler {
         spec["description"] = fields.removeValue(forKey: "description")
         var defaults = Value.object(fields.filter { limits[$0.key] == nil })
         let patch = SpecPatch.ofTenants
+        // A default stored as `retries: 3` must keep its 3 when `retries.backoff` is set.
         if fields.contains(where: { patch.shortForm(of: $0) != nil && $1.object != nil }),
             let present = try await ifFound({ try await api.get(Endpoints.tenant(name)) })
         {

@@ -5,7 +5,6 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that manage users and identify the caller.
 struct Users: CommandHandler {
     static let revokesTokens = Option.flag(
         "revoke-tokens",

@@ -88,7 +88,7 @@ struct BackfillCommand: CommandHandler {
                 throw error
             }
             if let submitted { total = total.changed { $0.include(earlier: submitted.content) } }
-            options.continued = options.continued ?? total.id
+            options.continued = options.continued ?? total.id  // Later batches extend the first.
             total = total.changed { $0.id = options.continued }
             submitted = total
             let count = total.items.count

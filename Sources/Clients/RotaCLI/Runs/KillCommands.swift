@@ -19,7 +19,7 @@ struct KillCommands: CommandHandler {
 
     private var starts: StartCommands { StartCommands(session: session) }
 
-    /// Whether the arguments of `invocation` select jobs, and do not each stand for one run.
+    /// Whether `invocation` is a kill with `--all-runs`, a selector or a pattern of job names.
     static func namesJobs(_ invocation: Invocation) -> Bool {
         guard invocation.path.last == "kill" else { return false }
         return ([all] + RotaTable.jobSelectors).contains(where: invocation.has)
@@ -128,7 +128,7 @@ struct KillCommands: CommandHandler {
         var runs: [Encoded<RunView>] = []
         for job in jobs {
             runs += byJob[job] ?? []
-            // This also fails for a name that does not exist.
+            // Ask per job if that list was refused, or to report a given name that does not exist.
             guard byJob[job] == nil, all == nil || words.contains(job) else { continue }
             runs += try await api.list(Endpoints.runsOfJob(job, query: open))
         }
@@ -192,6 +192,7 @@ struct KillCommands: CommandHandler {
         for job in tree.items where job.state != nil {
             let query = RunFilterQuery { $0.scheduledTime = tree.scheduledTime }
             let runs = try await api.list(Endpoints.runsOfJob(job.name, query: query))
+            // Any run that did not succeed may be active, or have an unconfirmed end.
             unfinished += runs.filter { !$0.wentWell }.map(\.id)
         }
         try await requireEnds(of: unfinished, deadline)

@@ -19,7 +19,7 @@ struct StartCommands: CommandHandler {
     )
     static let graph = Option.flag("graph", "Wait for downstream jobs as well")
 
-    /// An unsent start request, its job if known, and the message to print once it is accepted.
+    /// An unsent start request, its job (`nil` for a retry), and the message for its acceptance.
     private typealias Submission = (
         request: EndpointRequest<StartView>, job: String?, message: String
     )

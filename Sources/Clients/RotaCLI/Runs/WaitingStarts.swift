@@ -51,7 +51,7 @@ struct WaitingStarts: CommandHandler {
         return TextTable(columns, of: starts)
     }
 
-    /// Whether `text` looks like a start's id; run ids have 26 characters.
+    /// Whether `text` looks like a start's id, of up to 18 digits; run ids have 26 characters.
     static func isID(_ text: String) -> Bool {
         (1...18).contains(text.utf8.count) && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     }

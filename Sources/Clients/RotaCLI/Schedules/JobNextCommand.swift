@@ -177,7 +177,6 @@ struct JobNextCommand: CommandHandler {
         }
     }
 
-    /// Prints the next scheduled times of a cron expression.
     private func printTimes(ofExpression text: String) throws(Failure) {
         let zone = given.text(Self.zoneOption) ?? "UTC"
         let schedule = try schedule(text)
@@ -212,7 +211,6 @@ struct JobNextCommand: CommandHandler {
         return bound
     }
 
-    /// Prints the next scheduled times of an existing job.
     private func printTimes(ofJob name: String) async throws(Failure) {
         var query = InstantsQuery()
         query.count = wantedCount

@@ -13,7 +13,6 @@ struct Changed<Response: Payload> {
     let revision: String?
 }
 
-/// Requests to the API of one cluster.
 package final class APIClient: Sendable {
     private struct State {
         /// The masters' URLs: those of the settings, and then those that were learned.
@@ -61,7 +60,6 @@ package final class APIClient: Sendable {
         state = Mutex(State(urls: urls, minimumRevision: revisionCache.recall()))
     }
 
-    /// Returns a new client for the same cluster, with another timeout.
     func withTimeout(_ timeout: Duration) -> APIClient {
         APIClient(
             settings: settings,
@@ -122,6 +120,7 @@ package final class APIClient: Sendable {
     ) async throws(Failure) -> Changed<Response> {
         let response: ClientResponse
         do throws(Failure) {
+            // This header makes the master refuse to create a tenant, so the user can be asked.
             let refusal = confirmsNewTenants ? [(name: Self.newTenantHeader, value: "refuse")] : []
             response = try await request(endpoint, headers: headers + refusal)
         } catch {
@@ -310,6 +309,7 @@ package final class APIClient: Sendable {
             headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
         }
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
+        // This asks for the masters' addresses; `?1` is true in an HTTP structured field.
         if knownMasters != nil { headers.append((Endpoints.mastersHeader, "?1")) }
         if settings.isTenantNamed { headers.append((Endpoints.onlyTenantHeader.name, "1")) }
         if let token = try settings.token.get() {

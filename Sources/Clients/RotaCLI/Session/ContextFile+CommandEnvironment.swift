@@ -15,7 +15,7 @@ extension ClusterContext {
 
     /// Parses comma-separated master URLs, removing trailing slashes.
     package static func urls(in text: String) throws(Failure) -> [String] {
-        // A password may contain a comma.
+        // A password may contain a comma, so with an `@` split only before a scheme or at the end.
         let separator = text.utf8.contains(UInt8(ascii: "@")) ? /,(?=\s*https?:\/\/)|,$/ : /,/
         let urls = text.split(separator: separator).map { part in
             var url = part.trimmed

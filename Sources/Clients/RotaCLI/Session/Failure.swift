@@ -297,7 +297,6 @@ func ifFound<Response>(_ request: () async throws -> Response) async throws(Fail
     try await ignoring(.notFound, in: request)
 }
 
-/// How much output a command prints.
 package enum Verbosity: Sendable {
     case quiet, normal, verbose
 }

@@ -15,7 +15,7 @@ extension String {
     private func wrappedLine(to width: Int, indent: Int) -> String {
         var text = ""
         var column = 0
-        // A whole `rota` command, up to a colon or the end of the line, counts as one word.
+        // A word is a run of non-spaces, or a whole `rota` command up to `: ` or the line's end.
         for match in matches(of: /( *)((?:\u{1B}\[\d+m)?rota .*?(?::(?= )|$)|[^ ]+)/) {
             let (whole, spaces, word) = match.output
             let length = String(word).withoutColours.displayWidth

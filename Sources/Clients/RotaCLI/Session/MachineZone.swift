@@ -12,8 +12,7 @@ package enum MachineZone: Equatable, Sendable {
     /// There is no setting; clocks then show UTC.
     case unset
 
-    /// Reads the zone from `TZ`, else the target of `/etc/localtime`, else Debian's
-    /// `/etc/timezone`.
+    /// Reads the zone from `TZ`, else the `/etc/localtime` link, else Debian's `/etc/timezone`.
     ///
     /// - SeeAlso: tzset(3), localtime(5).
     package init(of system: CommandEnvironment, _ zones: ZoneCatalog) {

@@ -14,7 +14,6 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         self = Self(rawValue: word) ?? .table
     }
 
-    /// Whether the format is human-readable.
     package var isForPeople: Bool { self == .table || self == .wide }
 
     /// Formats one API object; returns `nil` for the human-readable formats.

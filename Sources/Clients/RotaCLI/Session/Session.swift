@@ -86,7 +86,6 @@ package struct Session: Sendable {
         printWarnings(warnings.filter { !known.contains($0) }, about: title)
     }
 
-    /// Prints the master's `warnings` about the object named `title`.
     package func printWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
             let line = settings.styler.apply(.warning, "!") + " \(title): \(warning)".sanitized

@@ -119,6 +119,7 @@ package struct Settings: Sendable {
             if !Set(given).isSubset(of: cluster.urls) {
                 cluster.token = nil
                 cluster.tokenFile = nil
+                // Its CA is kept only if the user has named the context.
                 if named == nil { cluster.authority = nil }
             }
             cluster.urls = given

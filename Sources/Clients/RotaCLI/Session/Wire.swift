@@ -7,7 +7,6 @@ package enum Wire {
     /// The parse limit, which exceeds the request limit so that oversized input can be measured.
     private static let byteLimit = 64 << 20
 
-    /// Parses `bytes` as JSON, returning `nil` if they are invalid.
     package static func value(_ bytes: [UInt8]) -> Value? {
         // A response can exceed the request size limit, as one job with its history may.
         JSON.parseIfValid(bytes, limit: byteLimit)

@@ -63,7 +63,6 @@ extension Option {
         .repeated("state", "STATE", "Only runs in this state", from: .choices(states))
     }
 
-    /// Returns the option `--state`, which takes one of `states`.
     static func state(_ summary: String, among states: [String]) -> Self {
         .text("state", "STATE", summary, from: .choices(states))
     }

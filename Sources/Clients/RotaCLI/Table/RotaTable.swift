@@ -70,7 +70,7 @@ package enum RotaTable {
 
     /// The commands that need a session, with their implementations, in help order.
     static var verbs: [Verb] {
-        let objects = ObjectNoun.all.map(\.verbs)
+        let objects = ObjectNoun.all.map(\.verbs)  // The first entry is for jobs.
         let parts =
             [overview] + objects.prefix(1) + [
                 jobs, imports, runs, nodes, clusters, backups, flows, timers, Windows.commands,

@@ -38,6 +38,7 @@ struct HookLog: CommandHandler {
             ListColumn(.elastic("TIMER")) { $0.key },
             ListColumn(.elastic("REASON")) { $0.reason },
         ]
+        // Output by name prints timer keys, so it omits requests that have no timer.
         let items = log.items.filter { format != .name || $0.content.key != nil }
         try session.list(items, in: columns, ifEmpty: "There are no such requests.")
         guard format.isForPeople else { return }

@@ -46,6 +46,7 @@ struct OutboxSchema: CommandHandler {
         var statements: [String] {
             let columns = OutboxRow.Column.allCases.map { "  \($0.rawValue) \(definition(of: $0))" }
             let options = self == .mariadb ? " ENGINE InnoDB COLLATE utf8mb4_bin" : ""
+            // MariaDB has no partial indexes, so it indexes the first character of `error`.
             let indexed =
                 self == .mariadb
                 ? "(job, timer_key, error(1))" : "(job, timer_key) WHERE error IS NOT NULL"

@@ -85,6 +85,7 @@ struct TimerChanges: CommandHandler {
         let keys = given.values(Self.keys)
         let query = try TimerFilters.query(in: session)
         let hasFilter = (TimerFilters.options + [Timers.state]).contains(where: given.has)
+        // Exactly one of the two must be given: keys or filters.
         guard keys.isEmpty == hasFilter else {
             throw .usage(
                 "Select timers either by their keys, or with --state, --reason or another filter"
@@ -218,7 +219,7 @@ struct TimerChanges: CommandHandler {
         )
     }
 
-    /// Changes the timers one by one; a conflict is thrown only after all keys have been tried.
+    /// Changes the timers one by one; the last conflict is thrown at the end, and others printed.
     private func perform(_ action: Action, onEach keys: [String]) async throws(Failure) {
         let paths = try keys.map { key throws(Failure) in
             try TimerPath(checking: key, of: given.job)

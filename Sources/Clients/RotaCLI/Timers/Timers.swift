@@ -85,6 +85,7 @@ struct Timers: CommandHandler {
 
     func show(_ key: String, of job: String) async throws(Failure) {
         let timer = try await api.get(Endpoints.timer(try TimerPath(checking: key, of: job)))
+        // RUN and REASON, the last two columns, are shown in the table of runs below.
         var facts = FactSheet(columns(times.withWeekday).dropLast(2), of: timer.content)
         facts.add("group", timer.group?.sanitized)
         facts.add("not after", timer.latest.map(times.withWeekday))
@@ -157,6 +158,7 @@ struct Timers: CommandHandler {
     }
 
     private func counts(of job: String) async throws(Failure) -> [String: Int] {
+        // Only the counts that accompany a page are needed, so the page is as small as possible.
         let request = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
         return try await api.get(request).more.counts
     }

@@ -12,8 +12,7 @@ extension Session {
 
     /// Returns `patch` with words such as `monday` replaced by dates.
     ///
-    /// As in `job add`, they are interpreted in the job's zone if it has one, or else in the
-    /// user's.
+    /// As in `job add`, they are interpreted in the job's zone, or else in the user's.
     func resolvingTimes(in patch: Value, of spec: Value?) -> Value {
         let zone = (patch[Self.zoneField] ?? spec?[Self.zoneField])?.string
         var resolved: [String: Value] = [:]

@@ -24,7 +24,6 @@ package struct TimeOption: Sendable {
         Self(option: .text(name, "TIME", summary, from: source), direction: .back)
     }
 
-    /// The option `--since` of a list.
     static func since(_ summary: String) -> Self { past("since", summary) }
 }
 
@@ -96,6 +95,7 @@ extension Session {
             let instant = reader.parse(text, looking: .forward)
         else { return text }
         let date = reader.date(at: instant).description
+        // A date alone is returned only if it means the same instant, as for `monday` but not `2h`.
         return reader.parse(date, looking: .forward) == instant ? date : instant.description
     }
 

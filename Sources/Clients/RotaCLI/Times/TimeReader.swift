@@ -110,6 +110,7 @@ package struct TimeReader: Sendable {
         let civil = midnight + time
         let offset = rest[clock.endIndex...].trimmed
         guard !offset.isEmpty else { return zones.firstInstant(showing: civil, in: zone) }
+        // The typed offset replaces the `Z` at the end of the description.
         return Instant(rfc3339: "\(civil.description.dropLast())\(offset)")
     }
 
@@ -129,15 +130,14 @@ package struct TimeReader: Sendable {
         return Instant(rfc3339: "1970-01-01T\(whole)Z").map(Instant.epoch.duration)
     }
 
-    /// Returns the first occurrence of the local `time` after `origin`, or the last at or before
-    /// it.
+    /// The first occurrence of the local `time` after `origin`, or the last one at or before it.
     private func nearest(
         _ time: Duration,
         on weekday: Int?,
         to origin: Instant,
         looking way: Direction
     ) -> Instant? {
-        let today = date(at: origin).daysSinceEpoch
+        let today = date(at: origin).daysSinceEpoch  // Modulo 7, a day is an index of `weekdays`.
         let instants = (today - 8...today + 8).filter { weekday == nil || weekday == Int($0 % 7) }
             .flatMap { day in
                 self.instants(showing: Instant(unixSeconds: day * 86_400) + time)

@@ -5,7 +5,6 @@ package import Vocabulary
 
 /// Formats times for display in one time zone.
 package struct TimeText: Sendable {
-    /// A function that formats a point in time.
     package typealias Formatter = @Sendable (Instant) -> String
 
     /// The style in which times are shown.
@@ -84,6 +83,7 @@ package struct TimeText: Sendable {
                 return String(match.0)
             }
             let exact = iso(time)
+            // An option's value must stay valid in a command, so it is never shortened.
             if let option = match.1 { return String(option) + exact }
             guard isRelative else { return exact }
             let day = exact.prefix("2026-11-20".count)
@@ -96,7 +96,7 @@ package struct TimeText: Sendable {
     package func schedule(_ description: String, in other: String?) -> String {
         guard let other, !other.isEmpty, other != zone else { return description }
         // Two names may stand for one zone, as UTC and Etc/UTC do.
-        let isAlike = (0...52).allSatisfy { week in
+        let isAlike = (0...52).allSatisfy { week in  // Compare their offsets weekly for a year.
             let instant = now + .seconds(week * 7 * 86_400)
             return catalog.offset(at: instant, in: other) == offset(at: instant)
         }

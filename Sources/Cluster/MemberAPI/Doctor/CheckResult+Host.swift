@@ -77,7 +77,7 @@ extension CheckResult {
         guard let own = manager.certificate else {
             return [.fail(.certificate, Reasons.checks.noCertificate(), fix: fix)]
         }
-        // Rota renews its certificates with two thirds of their life left; other tools act later.
+        // Warn when renewal is overdue: Rota renews with two thirds left, and other tools later.
         let margin =
             manager.settings.ownFiles == nil ? own.lifetime / 2 : min(day * 14, own.lifetime / 4)
         let authorities = manager.trusted.filter(own.isIssued).map {

@@ -22,7 +22,6 @@ extension String: ReasonConvertible {
     package var asReason: Reason { .relaying(self) }
 }
 
-/// The result of one check, with a suggested fix.
 package struct CheckResult: Equatable, Sendable {
     package typealias Check = FindingView.Check
 
@@ -98,6 +97,7 @@ package struct CheckResult: Equatable, Sendable {
     /// Signs in to a shared log store anew, since a daemon may have done so with an old password.
     package static func ofLogStore(at url: String, as check: Check) async -> [CheckResult] {
         do throws(LogError) {
+            // The query is for a run that does not exist; only its success matters.
             _ = try await PostgresLogReader(url: url).lengths(of: [RunID("")])
             return []
         } catch {

@@ -38,8 +38,7 @@ package struct MemberDoctor: Sendable {
         self.client = client
     }
 
-    /// The routes of the checks common to all members plus this member's `more`, and of its
-    /// failing activities.
+    /// The routes for the common checks plus `more`, and for this member's failing activities.
     package func routes(_ more: @escaping @Sendable () async -> [CheckResult] = { [] }) -> [Route] {
         @Sendable func reply(_ results: [CheckResult]) -> Value {
             var view = HostFindingsView(results.views(of: settings.name.text))
@@ -56,7 +55,7 @@ package struct MemberDoctor: Sendable {
 
     /// Repeats these checks and `more` until cancelled, and stores those that fail twice in a row.
     package func keepChecking(_ more: () async -> [CheckResult]) async {
-        var suspects: [FailedCheck] = []
+        var suspects: [FailedCheck] = []  // The failures of the previous round.
         // A previous process of this member may have left a report.
         var hasReport = true
         async let watching: Void = watchSelfCheck()
@@ -98,13 +97,13 @@ package struct MemberDoctor: Sendable {
     private func watchSelfCheck() async {
         // Use a separate name, so that the self-check's last report is not overwritten.
         let reporter = NodeName("\(settings.name)/watch")
-        var rounds = 0
+        var rounds = 0  // The consecutive rounds that found the self-check broken.
         await monitor.loop(.selfCheckWatch, every: settings.timings.selfCheck) {
             let isBroken = monitor.failures[.loop(BackgroundLoop.selfCheck.rawValue)] != nil
             let former = rounds
             if isBroken { rounds = 0 }
             guard isBroken || former > 0 else { return }
-            // As in the self-check, a round counts only if the store accepts its report.
+            // Failures are reported from the second stored round on; an empty report clears them.
             let checkResults = isBroken && former > 0 ? monitor.checkResults : []
             try await store.report(
                 checkResults.compactMap { $0.failure(foundBy: settings.name) },

@@ -16,7 +16,6 @@ struct GossipFleet: Fleet {
 
     var nodes: [NodeName] { gossip.members.filter { $0.role == .node }.map(\.name) }
 
-    /// The members whose release is too old for `feature`.
     func lacking(_ feature: ClusterFeature) -> [NodeName] {
         gossip.members.lacking(feature).map(\.name).sorted()
     }

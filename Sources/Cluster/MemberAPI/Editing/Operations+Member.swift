@@ -41,6 +41,7 @@ extension Principal {
             role: role(in: tenant) ?? .reader,
             clusterRole: clusterRole
         )
+        // `session` identifies either a browser's session or a personal token.
         let credentials = [
             session.map { personalTokenEnd == nil ? "browser" : "token \(TokenScope.id(of: $0))" },
             token.map { "token \(TokenScope.id(of: $0))" },

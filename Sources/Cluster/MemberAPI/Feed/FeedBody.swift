@@ -17,7 +17,6 @@ package enum FeedFormat: Sendable {
     case lines
     case serverSentEvents
 
-    /// The form that an `Accept` header asks for.
     package init(accept: String?) {
         self = accept?.contains("text/event-stream") == true ? .serverSentEvents : .lines
     }

@@ -2,8 +2,7 @@ internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// Encodes changes exactly as ``ObjectDocument`` and the JSON writer would, but copies bytes where
-/// that is safe.
+/// Encodes changes exactly as ``ObjectDocument`` and the JSON writer do, copying bytes where safe.
 ///
 /// The members of a canonical JSON body are copied; any other body is parsed and re-encoded.
 struct FeedEventEncoder {

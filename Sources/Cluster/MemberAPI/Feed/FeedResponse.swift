@@ -58,7 +58,6 @@ package enum FeedResponse {
         return position
     }
 
-    /// Parses the `mode` parameter: `every`, which is the default, or `latest`.
     static func mode(_ call: Call) throws -> FeedMode {
         guard let text = call.request.parameter("mode") else { return .every }
         guard let mode = FeedMode(rawValue: text) else {

@@ -39,6 +39,7 @@ final class Mailbox<Item: Sendable>: Sendable {
     /// The next item; `nil` once this is closed.
     func receive() async -> Item? {
         await withCheckedContinuation { continuation in
+            // Take the item and wake all senders, or else leave the continuation for `put`.
             let (item, isOver, senders) = state.withLock { state in
                 defer {
                     if state.item != nil || state.isClosed {

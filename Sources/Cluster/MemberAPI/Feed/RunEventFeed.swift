@@ -31,7 +31,7 @@ actor RunEventFeed {
         if let kept = kept(after: position, limit), !kept.isEmpty { return kept }
         if position != head {
             let missed = try await store.events(after: position, limit: limit)
-            guard missed?.isEmpty == true else { return missed }
+            guard missed?.isEmpty == true else { return missed }  // There are batches, or a gap.
             // This watcher has caught up with the store, so the shared reader takes over.
             if head.map({ $0 < position }) ?? true { (start, recent) = (position, []) }
         }

@@ -120,6 +120,7 @@ final class TopicBody: HTTPBodyStream {
             text.append(record, type: item.type, resumable: position, to: &bytes)
             form.close(&bytes)
         }
+        // Nothing is sent if there are no events and the position is `resumePoint` already.
         let isSilent = state.withLock { state in
             defer {
                 if let resumePoint { state.position.list = max(state.position.list, resumePoint) }
@@ -138,6 +139,7 @@ final class TopicBody: HTTPBodyStream {
         for (index, event) in batch.events.enumerated().dropFirst(skipped) {
             let position = state.withLock { state in
                 state.position.runs = batch.position
+                // A count of 0 means that the whole batch was delivered.
                 state.position.delivered = index + 1 < batch.events.count ? index + 1 : 0
                 return state.position
             }

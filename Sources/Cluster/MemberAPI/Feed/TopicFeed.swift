@@ -80,7 +80,7 @@ package struct TopicFeed: Sendable {
         do throws(StoreError) {
             if let position = start.nextCommits {
                 guard try await store.events(after: position, limit: 1) != nil else {
-                    throw .compacted(oldest: start.list)
+                    throw .compacted(oldest: start.list)  // The `catch` below ignores the revision.
                 }
             } else {
                 start.runs = try await store.eventHead()

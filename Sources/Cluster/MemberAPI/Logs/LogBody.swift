@@ -228,7 +228,7 @@ package actor LogBody: HTTPBodyStream {
         return line.value(at: offset, time: lastTime?.text ?? "")
     }
 
-    /// The closing line, with the next offset, the log's state and any missing range.
+    /// Ends the body; returns the closing line with the next offset, state and any missing range.
     private func end() -> [UInt8]? {
         hasEnded = true
         var closing = LogEndView()

@@ -7,7 +7,6 @@ internal import Vocabulary
 
 /// Finds a run's log in the shared log store, on the node that ran it, or on a node with a copy.
 struct LogLocator {
-    /// A log with a minimal first page.
     typealias Found = (log: RemoteLog, page: LogPage)
 
     /// The timeout for each node that may have a copy, and the most nodes to query.
@@ -69,11 +68,11 @@ struct LogLocator {
     /// A reader for the log in the shared log store, whether or not the log exists there.
     private func sharedLog(of run: RunRecord) -> RemoteLog? {
         guard let shared = proxy.shared else { return nil }
-        var log = remoteLog(of: run, at: "")
+        var log = remoteLog(of: run, at: "")  // No node is contacted, so no address is needed.
         log.shared = shared
         log.isAwaited = { [proxy, isRunning = log.isAwaited] () async throws(LogError) in
             guard proxy.isPresent(run.node) else { return try await isRunning() }
-            // The name may now belong to another host, which will never close this log.
+            // The wait is limited even for a present node, since another host may have its name.
             guard let end = run.finishedAt else { return true }
             return end.duration(to: SystemClock.wall) < Self.retryGrace
         }
@@ -169,6 +168,7 @@ struct LogLocator {
         let others = LogCopyPlacement.ranked(nodes.map(\.name), for: run.node)
             .prefix(Self.copyLimit).filter { !likely.contains($0) }
         var longest: Found?
+        // The likely nodes are compared; the others are asked only until some copy is found.
         for name in likely + others where longest == nil || likely.contains(name) {
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
                 continue

@@ -77,17 +77,17 @@ package struct LogProxy: Sendable {
         guard let (log, first) = found, first.isComplete,
             let facts = await ifSuccessful({ try await log.facts(of: run.id) })
         else { return nil }
-        // For a dropped result, the log still has the value that was set before it.
+        // Omit dropped results, whose logged value is stale, unless only the total was too large.
         return facts.results.filter { [nil, .total].contains(run.values.dropped[$0.key]) }
     }
 
-    /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
-    /// closed.
+    /// The end of what `run` printed, without Rota's notes; waits briefly for the log to be closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...Self.outputRetries {
             guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
                 first.isComplete || log.location == .abandoned || round == Self.outputRetries
             else {
+                // The log is missing or still open, so try again while its node is alive.
                 guard members().contains(where: { $0.name == run.node && $0.state == .alive })
                 else { break }
                 await Task.pause(for: .milliseconds(50 * round))

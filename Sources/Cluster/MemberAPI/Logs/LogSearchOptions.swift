@@ -4,7 +4,6 @@ package import LogSink
 
 /// A search in a log.
 package struct LogSearchOptions: Equatable, Sendable {
-    /// The allowed values of ``limit``.
     package static let limits = LogSearchQuery.limits
     /// The maximum length of the search string, in bytes.
     package static let textLimit = 4_096

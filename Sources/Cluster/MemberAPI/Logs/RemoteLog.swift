@@ -46,6 +46,7 @@ struct RemoteLog: LogReader {
         if case .copy(let holder) = location {
             return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
         }
+        // At the end of a shared log that can no longer grow, complete it with a note.
         guard shared != nil, !page.isComplete, page.next >= page.end,
             await ifAvailable({ try await isAwaited() }) == false
         else { return page }
@@ -104,8 +105,7 @@ struct RemoteLog: LogReader {
         page.next >= min(offset, page.end)
     }
 
-    /// Adds a note to the last page of an incomplete copy and marks it complete, since it is
-    /// unknown when more will arrive.
+    /// Completes the last page of a partial copy with a note, as more may not arrive for a while.
     static func addingCopyNote(
         _ page: LogPage,
         from offset: Int64,

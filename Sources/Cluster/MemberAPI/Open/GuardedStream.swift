@@ -35,7 +35,7 @@ final class GuardedStream: HTTPBodyStream {
         let chunk = try await response.unlessRevoked(read) { _ in }?.get()
         if chunk != nil, nextReview.withLock(\.self) <= SystemClock.monotonic { await review() }
         guard response.isRevoked else { return chunk }
-        guard isEndless else { throw Revoked() }
+        guard isEndless else { throw Revoked() }  // An endless stream can just end.
         return nil
     }
 

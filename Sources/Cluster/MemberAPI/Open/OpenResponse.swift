@@ -34,8 +34,7 @@ package final class OpenResponse: Sendable {
 
     private static let revokedProblem = Problems.callers.rightsEnded()
 
-    /// Counts the request against its caller's limit of concurrent requests, for endpoints that are
-    /// served outside the route table.
+    /// Counts the request against its caller's concurrency limit, for endpoints without a route.
     package let slot: RequestSlot
     private let watch: AccessWatch
     private let opened = SystemClock.monotonic
@@ -96,6 +95,7 @@ package final class OpenResponse: Sendable {
             guard !isRevoked else { return waiter.resume(returning: nil) }
             Task.immediate {
                 let outcome = await work()
+                // Whoever takes `interrupt` resumes the waiter: either this task or `revoke()`.
                 let isAwaited = self.state.withLock { $0.interrupt.take() != nil }
                 if isAwaited { waiter.resume(returning: outcome) } else { discard(outcome) }
             }
@@ -162,6 +162,7 @@ extension Principal {
         func covers(_ role: Role?, _ needed: Role) -> Bool { role.map { $0 >= needed } ?? false }
         let keepsRoles = former.roles.allSatisfy { covers(role(in: $0.key), $0.value) }
         let keepsClusterRole = former.clusterRole.map { covers(clusterRole, $0) } ?? true
+        // Being newly limited to an app is a loss only in a tenant that the caller could access.
         let hasNoNewAppLimit = apps.allSatisfy { tenant, app in
             let hadNoAccess = former.roles[tenant] == nil && former.clusterRole == nil
             return hadNoAccess || former.apps[tenant] == app

@@ -78,6 +78,7 @@ package final class ConnectionShares: Sendable {
             slot.release()
             return response
         }
+        // The response turned out to stay open, so it moves to the pool of streams.
         if use == .request {
             slot.release()
             do { slot = try acquire(.stream, for: party) } catch {

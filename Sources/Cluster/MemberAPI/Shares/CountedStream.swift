@@ -14,7 +14,7 @@ final class CountedStream: HTTPBodyStream {
 
     func next() async throws -> [UInt8]? {
         var chunk: [UInt8]?
-        defer { if chunk == nil { slot.release() } }
+        defer { if chunk == nil { slot.release() } }  // The stream has ended or thrown.
         chunk = try await stream.next()
         return chunk
     }

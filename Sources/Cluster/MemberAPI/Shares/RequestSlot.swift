@@ -9,8 +9,7 @@ package final class RequestSlot: Sendable {
 
     init(among shares: ConnectionShares) { self.shares = shares }
 
-    /// Counts the request against the connection limit (share) of `party`, first releasing any slot
-    /// that it already holds.
+    /// Releases any slot held, and counts the request against `party`'s connection limit (share).
     ///
     /// - Throws: ``Problem`` if that share is used up.
     package func acquire(for party: ShareParty) throws {

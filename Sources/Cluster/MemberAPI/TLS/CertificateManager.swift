@@ -52,7 +52,7 @@ package final class CertificateManager: CertificateSource {
             }
         }
         try readFiles()
-        _ = try authority()
+        _ = try authority()  // Fails at startup if the authority's key is unusable.
     }
 
     /// The certificate that this member presents; `nil` until a master has issued the first.

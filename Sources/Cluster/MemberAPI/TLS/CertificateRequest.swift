@@ -6,7 +6,6 @@ package import Vocabulary
 
 /// A member's request to a master for a certificate; the private key never leaves the member.
 package struct CertificateRequest: Sendable {
-    /// The path at which masters accept certificate requests.
     package static let path = "/v1/member/certificates"
     private static let publicKeyBytes = 4_096
 

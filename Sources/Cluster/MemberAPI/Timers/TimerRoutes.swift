@@ -76,6 +76,7 @@ package struct TimerRoutes: Sendable {
         let idempotencyHash = call.idempotencyKey.map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
+        // The header is optional, but one that is malformed is refused.
         guard let builds = call.request.header(AppBuilds.header).map(AppBuilds.init) ?? AppBuilds()
         else { throw Problems.timers.buildHeaderInvalid() }
         let outcomes = try await operations.timers.changeTimers(
@@ -202,6 +203,7 @@ package struct TimerRoutes: Sendable {
         let first = query.since.map {
             TimerPosition(at: $0 - .milliseconds(1), keyHash: TimerHash(0))
         }
+        // Begin at the cursor's state, if any, and read the wanted states until the page is full.
         for state in TimerCursor.order.drop(while: { !(start?.state).isNil(or: $0) })
         where wanted.isNil(or: state) && page.next == nil {
             if query.reason != nil, state == .done || state == .cancelled { continue }
@@ -226,7 +228,6 @@ package struct TimerRoutes: Sendable {
     }
 }
 
-/// The pagination cursor of a timer listing.
 private struct TimerCursor {
     /// The listing order: timers that need attention first, finished ones last.
     static let order: [TimerState] =

@@ -115,7 +115,7 @@ extension GossipDriver {
             let request = StreamRequest.audit(.root(Position.start.digest, at: .start))
             switch try await streamService.send(request, at: address) {
             case .audit(.otherPosition(let position)): return position
-            case .audit: return .start
+            case .audit: return .start  // The peer is at the position that was asked about.
             default: throw .malformed
             }
         } catch {

@@ -103,8 +103,7 @@ extension GossipDriver {
 
     /// Compares our replica with a member's at the same position, and fixes ours from the store.
     ///
-    /// - Returns: How many of our rows differed from the store; `nil` if there was nothing to
-    ///   compare.
+    /// - Returns: How many of our rows differed from the store; `nil` if nothing could be compared.
     package func audit(with name: NodeName) async -> Int? {
         guard let list = list as? any AuditedList,
             let peer = members.first(where: { $0.name == name }),
@@ -127,7 +126,7 @@ extension GossipDriver {
                 let keys = try await differingKeys(in: some, address, list, at: mine.position)
                 let count = await fix(keys, of: list, isLocalDamage: false)
                 fixed += count
-                // The other replica is the wrong one; its own audit will find that.
+                // If our rows match the store, the other replica is wrong; its audit finds that.
                 guard count > 0 else { return fixed }
             } catch {
                 log.debug("gossip.audit-ended", ["member": name.text, "why": "\(error)"])

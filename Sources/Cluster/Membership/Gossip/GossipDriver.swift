@@ -108,8 +108,7 @@ package actor GossipDriver {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Binds the sockets and advances the boot epoch (restart number); nothing is sent before
-    /// ``start()``.
+    /// Binds the sockets and advances the boot epoch (restart number); ``start()`` begins sending.
     ///
     /// - Parameters:
     ///   - settings: Validated here, as a whole.

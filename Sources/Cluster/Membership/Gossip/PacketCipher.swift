@@ -2,9 +2,10 @@ internal import Sealing
 
 /// Encrypts and decrypts packets, which requires one of the cluster's keys.
 ///
-/// `S G version key | session 8 | counter 8 | ciphertext`. The header and the cluster's id are the
-/// additional authenticated data. The nonce is session, counter and zeros. It never repeats, since
-/// a session is 64 random bits per process and its counter only grows.
+/// A packet is the letters `SG`, a version byte, a key id byte, the session and the counter (8
+/// bytes each), and the ciphertext. The header and the cluster's id are the additional
+/// authenticated data. The nonce is session, counter and zeros. It never repeats, since a session
+/// is 64 random bits per process and its counter only grows.
 struct PacketCipher {
     enum Rejection: Equatable {
         /// Not a gossip packet, from another cluster, or damaged.
@@ -78,7 +79,7 @@ struct PacketCipher {
         )
         guard let plain = opened else { return .refused(.foreign) }
         // Check for replays only after authentication, so forged packets cannot move a window.
-        let sender = Self.session(of: packet)
+        let sender = Self.session(of: packet)  // This process's own packets count as replays.
         let count = Self.number(packet[Self.counterOffset..<Self.headerLength])
         guard sender != session, windows.accept(count, of: sender) else {
             return .refused(.replayed)

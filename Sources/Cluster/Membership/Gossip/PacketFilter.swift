@@ -6,8 +6,7 @@ internal import Vocabulary
 
 /// Rules for which member addresses to accept, and how many bytes to send to non-members.
 enum PacketFilter {
-    /// Returns `frames` without the membership updates that give a member a loopback or link-local
-    /// address.
+    /// Returns `frames` without the updates that give a member a loopback or link-local address.
     ///
     /// Such an address is accepted only from a sender that is equally local. `unreachable` is one
     /// of the members that were dropped, for a warning.
@@ -60,7 +59,7 @@ enum PacketFilter {
         }
         guard isPing, missing >= 3 else { return plain }
         let rest = missing - 3
-        // The length takes two bytes, whatever it is.
+        // The head is the type and the length, which is always written as two LEB128 bytes.
         let head = [paddingType, UInt8(rest & 0x7F) | 0x80, UInt8(rest >> 7)]
         return plain + head + [UInt8](repeating: 0, count: rest)
     }
@@ -69,7 +68,7 @@ enum PacketFilter {
     ///
     /// A source address may be spoofed, so a non-member is never sent more than came from there.
     static func limitedReply(_ frames: [Frame], fitting received: Int) -> [Frame] {
-        var size = PacketCipher.overhead + 1
+        var size = PacketCipher.overhead + 1  // The 1 is the version byte before the frames.
         return frames.prefix { frame in
             size += PacketCodec.size(of: frame)
             return size <= received

@@ -8,8 +8,7 @@ struct PacketOutbox {
 
     /// Adds a packet of `frames`, or only `address` if the last packet had the same frames.
     ///
-    /// One encrypted packet may go to many peers: none receives it twice, and its nonce is used for
-    /// no other bytes.
+    /// A packet can safely go to many peers: none gets it twice, and no other bytes use its nonce.
     mutating func add(
         _ frames: [Frame],
         to address: SocketAddress,

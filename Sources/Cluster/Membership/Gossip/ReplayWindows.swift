@@ -12,7 +12,7 @@ struct ReplayWindows {
                 let passed = min(counter - highest, ReplayWindows.size)
                 for step in 0..<passed {
                     let (word, bit) = Self.position(counter - step)
-                    seen[word] &= ~bit
+                    seen[word] &= ~bit  // `seen` is a ring, and this bit was an older counter's.
                 }
                 highest = counter
             } else if highest - counter >= ReplayWindows.size {

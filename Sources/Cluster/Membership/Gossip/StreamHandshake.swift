@@ -4,9 +4,9 @@ internal import Sealing
 
 /// The first 48 bytes that each side sends, client first.
 ///
-/// `S g version status | key 1 | zeros 3 | cluster 8 | ephemeral key 32`. A server that refuses
-/// gives the reason in its status, with its own cluster and key, in no more bytes than it
-/// received.
+/// The layout is `Sg`, one byte each for version, status and key id, 3 zeros, 8 bytes of cluster
+/// and 32 of ephemeral key. A server that refuses gives the reason in its status, with its own
+/// cluster and key, in no more bytes than it received.
 struct StreamHandshake: Equatable {
     enum Status: UInt8 {
         case welcome = 0
@@ -15,7 +15,7 @@ struct StreamHandshake: Equatable {
     }
 
     static let length = 48
-    private static let magic: [UInt8] = [0x53, 0x67, 2]
+    private static let magic: [UInt8] = [0x53, 0x67, 2]  // "Sg", and version 2
 
     var status = Status.welcome
     let key: KeyID

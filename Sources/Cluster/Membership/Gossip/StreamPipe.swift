@@ -124,7 +124,7 @@ struct StreamPipe {
             secret: secret
         )
         var pipe = StreamPipe(raw, out: streamKeys.fromClient, in: streamKeys.fromServer)
-        try await pipe.write([], .message)
+        try await pipe.write([], .message)  // This empty frame proves that we have the key.
         return pipe
     }
 
@@ -136,7 +136,7 @@ struct StreamPipe {
     ) async throws(GossipStreamError) -> StreamPipe {
         var raw = RawPipe(socket: socket, readiness: readiness)
         guard let client = StreamHandshake(try await raw.read(StreamHandshake.length)),
-            client.status == .welcome
+            client.status == .welcome  // A client always sends this status.
         else { throw .foreign }
         let view = keys.view
         let clusterHash = keys.clusterHash
@@ -236,7 +236,6 @@ struct StreamPipe {
     }
 }
 
-/// The raw connection beneath the encryption.
 private struct RawPipe {
     let socket: Socket
     var readiness: Readiness

@@ -74,7 +74,7 @@ actor StreamService {
     /// Serves requests until the peer closes the connection.
     ///
     /// `askDriver` answers the requests that need gossip's state: pings and member lists.
-    /// `onPositionRequest` is called when a peer asks how far this member has read the job list.
+    /// `onPositionRequest` is called when a peer asks for our position, by an audit at `.start`.
     func serve(
         _ socket: Socket,
         onPositionRequest: @Sendable () -> Void,
@@ -93,7 +93,7 @@ actor StreamService {
             } catch .closed {
                 return
             }
-            pipe.setDeadline(readiness)
+            pipe.setDeadline(readiness)  // The longer deadline applies after a request.
             guard let request = ifValid({ try StreamCodec.decodeRequest(query) }) else {
                 throw .malformed
             }

@@ -31,7 +31,6 @@ package struct EncryptedRing: Equatable, Sendable {
     private let encrypted: [UInt8]
     private let wrappedKeys: [NodeName: WrappedKey]
 
-    /// Encrypts `ring` for `recipients`.
     package init(_ ring: KeyRing, to recipients: [NodeName: PublicIdentity]) {
         version = ring.version
         used = ring.used
@@ -54,7 +53,6 @@ package struct EncryptedRing: Equatable, Sendable {
         }
     }
 
-    /// The members for which the ring was encrypted.
     package var recipients: [NodeName: PublicIdentity] { wrappedKeys.mapValues(\.identity) }
 
     /// Decrypts the ring as the member `name`.

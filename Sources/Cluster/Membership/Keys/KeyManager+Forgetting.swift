@@ -15,8 +15,8 @@ extension KeyManager {
         registeredAs record: ObjectRecord?,
         audit: AuditEntry? = nil
     ) async throws(StoreError) {
-        guard MemberRemoval(record) == nil else { return }
-        // Gossip lists other members for another day, so these leave a mark that hides them.
+        guard MemberRemoval(record) == nil else { return }  // It has already been removed.
+        // Gossip lists a non-ephemeral member for another day, so a mark is stored that hides it.
         let isEphemeral = record.flatMap { MemberDocument($0.body) }?.isEphemeral == true
         let body = isEphemeral ? nil : MemberRemoval.forgotten.body
         var edits = [

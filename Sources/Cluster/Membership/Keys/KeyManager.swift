@@ -88,7 +88,7 @@ package final class KeyManager: Sendable {
             await sync()
             timeout.cancel()
         }
-        if await timeout.value { await addContactsFromReplica() }
+        if await timeout.value { await addContactsFromReplica() }  // The time ran out.
     }
 
     /// Calls ``sync()`` on each relevant change in the replica, until cancelled or removed.
@@ -129,7 +129,8 @@ package final class KeyManager: Sendable {
         guard change.key == MemberDocument.key(of: local.name) else {
             return isMaster || change.key.kind == .keyring
         }
-        // Two hosts with the same name must not keep overwriting each other's registration.
+        // Register again only if the record is gone or invalid, since two hosts with the same name
+        // must not keep overwriting each other.
         return MemberDocument(change.body) == nil
     }
 

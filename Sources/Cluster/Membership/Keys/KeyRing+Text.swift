@@ -33,7 +33,7 @@ extension KeyRing {
         let rows = TextFileDecoder.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
             .filter { !$0.isEmpty && $0[0].first != "#" }
         guard rows.contains(where: { $0.count > 1 }) else {
-            let base64 = rows.map { $0.joined() }.joined()
+            let base64 = rows.map { $0.joined() }.joined()  // No line has two words: a bare key.
             self = KeyRing(first: try KeyRingError.reading { try SecretKey(base64: base64) })
             return
         }

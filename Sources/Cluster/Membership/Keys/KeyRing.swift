@@ -55,7 +55,6 @@ extension KeyRing {
         self.init(first: key, clusterID: ClusterIdentity.text(of: key))
     }
 
-    /// A single-key ring with an explicit cluster id.
     package init(first key: SecretKey, clusterID: String) {
         let entry = Entry(id: .first, key: key, addedAt: .epoch, author: "")
         self.init(clusterID: clusterID, version: 0, entries: [entry], used: .first)
@@ -130,7 +129,6 @@ extension KeyRing {
         return id == used ? self : next(entries, id)
     }
 
-    /// The ring without the key called `id`.
     package func removing(_ id: KeyID) throws(KeyRingError) -> KeyRing {
         guard self[id] != nil else { throw .noSuchKey(id, have: entries.map(\.id)) }
         guard id != used else { throw .inUse(id) }

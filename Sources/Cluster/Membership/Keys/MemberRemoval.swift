@@ -11,7 +11,7 @@ package import Vocabulary
 /// manually.
 package struct MemberRemoval: Equatable, Sendable {
     /// The removal of a member that is still trusted, and may return with the keys that it has.
-    package static let forgotten = Self(ringVersion: -1)
+    package static let forgotten = Self(ringVersion: -1)  // This bars no ring.
 
     /// The version of the last ring that the member can have received.
     let ringVersion: Int64

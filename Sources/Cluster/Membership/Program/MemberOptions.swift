@@ -83,7 +83,6 @@ package struct MemberOptions: Sendable {
         settings[keyPath: path]
     }
 
-    /// Reads and checks the shared options.
     package init(_ invocation: Invocation) throws(MemberError) {
         let name = try Self.name(invocation.text("name"))
         let dataFolder = try Self.required("data", "as in --data /var/lib/rota", invocation)

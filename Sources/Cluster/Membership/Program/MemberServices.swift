@@ -6,7 +6,6 @@ package import Vocabulary
 
 /// The components that nodes and masters have in common, opened but not yet running.
 package struct MemberServices: Sendable {
-    /// The configuration from which the services are opened.
     package struct Plan: Sendable {
         package var member: MemberSettings
         package var role: MemberRole

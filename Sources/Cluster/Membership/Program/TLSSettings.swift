@@ -71,6 +71,7 @@ package struct TLSSettings: Sendable {
         if let invalid = names.first(where: { !Self.isHost($0) }) {
             throw .invalid("tls-name", invalid, "Write a name or address without a port")
         }
+        // The other half is left for the names and addresses that the member adds by itself.
         guard names.count <= Self.hostLimit / 2 else {
             throw MemberError(
                 "--tls-name is given \(names.count) times. Give at most \(Self.hostLimit / 2)"

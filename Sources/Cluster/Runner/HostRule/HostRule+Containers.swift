@@ -83,8 +83,7 @@ extension HostRule {
         return modified(task) { $0.limits = task.limits.within(limits) }
     }
 
-    /// Allows only exact paths: below an allowed folder, a container could plant a link to
-    /// anywhere.
+    /// Allows only exact paths: below an allowed folder, a container could plant any link.
     private func allows(_ mount: Mount) -> Bool {
         mounts.contains {
             $0.source.utf8.elementsEqual(mount.source.utf8) && (mount.isReadOnly || !$0.isReadOnly)

@@ -32,6 +32,7 @@ extension HostRule {
         let folders = host.secretFolders.nonEmpty ?? [SecretResolver.standardFolder]
         let byUser = holders(of: \.users, otherwise: users ?? [taskUser], among: active)
         let byFolder = holders(of: \.secretFolders, otherwise: folders, among: active)
+        // Tenant rules that grant only Kubernetes namespaces (sites) need no `serve` line.
         let grantsMoreThanSites = tenants.values.contains { $0 != TenantRule(sites: $0.sites) }
         var gaps = (grantsMoreThanSites && served == .all ? [.noServeLine] : []) + unserved
         gaps += byUser.filter { $1.count > 1 }.map(Gap.sharedUser)

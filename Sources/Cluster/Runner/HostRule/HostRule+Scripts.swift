@@ -13,7 +13,7 @@ extension HostRule {
     func interpreter(of script: TaskFile, in environment: [String: String]) -> [String] {
         let command = script.interpreter
         guard command.count == 2, Self.envPrograms.contains(command[0]),
-            ifValid({ try check(program: command[0]) }) == nil,
+            ifValid({ try check(program: command[0]) }) == nil,  // The rule forbids `env`.
             !command[1].utf8.contains(UInt8(ascii: "/"))
         else { return command }
         let folders = Self.searchPath(in: environment).split(separator: ":")

@@ -1,7 +1,7 @@
 internal import Synchronization
 package import Vocabulary
 
-/// Remembers the last host rule that isolated tenants, for the time in which its file is saved.
+/// Keeps the last rule that isolated tenants in force while its file is briefly missing or empty.
 ///
 /// An editor truncates or renames a file before writing it. Having no rule for that moment would
 /// expose every tenant's secrets to the others.

@@ -131,6 +131,7 @@ package struct HostRuleReader {
             throw error("there is no rule \"\(first)\": \(advice)")
         }
         guard !values.isEmpty else { throw error("\(first) has no value; \(word.usage)") }
+        // A keyword that has a value after it is taken for the start of another line.
         let second = values.dropLast().first { Keyword(rawValue: $0)?.isUnambiguous == true }
         if let second, ![.serve, .tenant, .advice].contains(word) {
             throw error("\(second) is on the same line as \(first); move it to a new line")
@@ -207,6 +208,7 @@ package struct HostRuleReader {
     }
 
     private func mounts(_ values: [String]) throws(HostRuleError) -> [Mount] {
+        // A rule names only paths on the host, so a different target is invalid.
         try parse(.mount, values) { Mount($0).flatMap { $0.source == $0.target ? $0 : nil } }
     }
 

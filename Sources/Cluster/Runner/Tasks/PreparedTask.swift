@@ -41,6 +41,8 @@ struct PreparedTask: Sendable {
     }
 
     /// Reads the files and looks up the users of `order`; a shell task is started too.
+    ///
+    /// `start` is `nil` unless ``mayBlock(_:)``; its `wait` methods only record what is awaited.
     init(_ order: RunOrder, at host: TenantHost, folders: RunFolders, as start: StartingTask?) {
         inputs = TaskInputs(order: order, host: host)
         do throws(SpawnError) {

@@ -49,7 +49,7 @@ final class StartingTask: RunningTask {
     var processID: Int32? { child.processID }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        guard !child.cancel() else { return onCancel() }
+        guard !child.cancel() else { return onCancel() }  // No child will ever start.
         if !child.end(signal) { missed.withLock { $0 = signal } }
     }
 

@@ -14,7 +14,7 @@ extension TaskVariables {
         var values = order.grant.inputs
         for (name, secret) in secrets { values[TaskTemplate.secretPrefix + name] = secret }
         for variable in variables {
-            // A job with timers may also start manually or by schedule.
+            // A job with timers may also start without one; its timer variables are then empty.
             let isBlank = variable.isTimerVariable && order.spec.timers != nil
             if let value = order[variable] ?? (isBlank ? "" : nil) {
                 values[variable.rawValue] = value

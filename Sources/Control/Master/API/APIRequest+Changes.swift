@@ -75,7 +75,6 @@ extension Reply {
 }
 
 extension Reply<DeletedView> {
-    /// The response to the deletion of an object.
     static func deleted(_ record: ObjectRecord, _ query: DryRunQuery) -> Self {
         let view = DeletedView(record, isDryRun: query.isDryRun)
         return .changed(view, query, headers: [record.revision.header])
@@ -83,7 +82,6 @@ extension Reply<DeletedView> {
 }
 
 extension WrittenObject {
-    /// The HTTP status for the request that wrote the object.
     var status: Int { isNew ? 201 : 200 }
 }
 

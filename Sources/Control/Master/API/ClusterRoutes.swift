@@ -77,6 +77,7 @@ struct ClusterRoutes: RouteGroup {
         let names = runs.map { (namingTenants ? $0.name.tenant + ":" : "") + $0.name.name }
         let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
             .filter { $1 >= busyRunCount }
+        // Sort by descending count, and then by name.
         let most = counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(busiestJobLimit)
         return Dictionary(most.map { ($0, $1) }) { $1 }
     }

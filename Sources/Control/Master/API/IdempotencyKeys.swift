@@ -40,6 +40,7 @@ struct IdempotencyKeys {
         let plain = Value.string(Hashing.digest(call.request.body).description)
         let present = master.members.filter(\.isPresent)
         let body = present.lacking(.storedSecrets).isEmpty ? salted : plain
+        // The first request stores its body's digest, which later ones must match.
         let isFirst = try await Ledger.retrying {
             let seen = try await ledger.values(keys).values
             guard seen.allSatisfy({ $0 == salted || $0 == plain }) else {

@@ -28,8 +28,8 @@ struct JobNameMask {
 
     /// Returns `problem` as the caller of `call` may read it.
     ///
-    /// Names in the request stay, since hiding them would reveal that those jobs exist. So do the
-    /// fixed words of a sentence, after which a job may be named.
+    /// Names in the request stay, since hiding them would reveal that those jobs exist. The fixed
+    /// words of a sentence stay too, even if a hidden job has one of them as its name.
     static func applied(
         to problem: Problem,
         _ master: MasterContext,

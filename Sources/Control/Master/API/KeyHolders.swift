@@ -21,7 +21,7 @@ struct KeyHolders: Sendable {
             let held = ifSuccessful { try response.get() }.flatMap {
                 $0.status == 200 ? HeldKeys($0.body) : nil
             }
-            responses[name] = .some(held?.name == name ? held : nil)
+            responses[name] = .some(held?.name == name ? held : nil)  // `.some` keeps a nil entry.
         }
         return KeyHolders(responses: responses)
     }

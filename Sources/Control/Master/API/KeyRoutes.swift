@@ -41,7 +41,7 @@ struct KeyRoutes: RouteGroup {
         return Listing(all: keys, more: whole)
     }
 
-    // The steps of a key rotation.
+    // MARK: The steps of a key rotation
 
     /// Adds a random key to the key ring, or returns the key that is already waiting to be used.
     private func add(
@@ -77,6 +77,7 @@ struct KeyRoutes: RouteGroup {
         let call = request.call
         let id = try key(request.path)
         let ring = try await master.changeKeys { ring throws(KeyRingError) in
+            // The ring stays as it is; this only checks that the store's current ring has the key.
             guard ring[id] != nil else {
                 throw .noSuchKey(id, have: ring.entries.map(\.id))
             }

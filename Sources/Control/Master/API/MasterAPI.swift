@@ -81,6 +81,7 @@ enum MasterAPI {
                 do {
                     return try await IdempotencyKeys(master: master).respond(call, by: route)
                 } catch  where error.problem.kind.status < 500 && call.filter.isLimited {
+                    // A caller who is limited to one app must not see other jobs' names in errors.
                     throw try await JobNameMask.applied(to: error.problem, master, for: call)
                 }
             }

@@ -74,8 +74,7 @@ struct MemberRoutes: RouteGroup {
 extension PageQuery {
     /// The requested page of `members`, which must be sorted by name.
     ///
-    /// Without `limit`, only the size limit applies, since clients of earlier releases expect one
-    /// page.
+    /// Without `limit`, only the size limit applies, since older clients expect one page.
     func page(of members: [MemberView]) -> ListPage<Encoded<MemberView>> {
         var page = ListPage<Encoded<MemberView>>(limit: limit ?? .max)
         for member in members where member.name.text > (cursor ?? "") {

@@ -31,7 +31,7 @@ struct MemberSnapshot: Sendable {
     private let clocks: ClockSnapshot
     /// Whether the job list has a secret, which makes it unreadable for members before 0.3.0.
     private let hasSecrets: Bool
-    /// Whether the store has timers that members before 0.4.0 cannot read, if one is present.
+    /// Whether a member before 0.4.0 is present, and the store has timers that it cannot read.
     private var hasNewerTimers = false
 
     /// Takes the snapshot for `members`, by default all that the master knows.

@@ -51,6 +51,7 @@ struct PendingStartRoutes: RouteGroup {
             found = PendingStartPage(all, limit: limit)
         } else if request.call.filter.isLimited {
             let own = try await master.jobs(in: request.tenant, within: request.call.filter)
+            // Only the counts per job are needed here, so no starts are requested.
             let waiting = try await master.store.startOutlook(perJob: 0).waitingJobs
             var all: [PendingStart] = []
             for job in own where waiting.contains(job.uid) {

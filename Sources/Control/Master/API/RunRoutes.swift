@@ -36,12 +36,12 @@ struct RunRoutes: RouteGroup {
             return try await view(of: run)
         }
         Route(Endpoints.retryRun, .to(.retryRun)) { request in
-            // Afterwards, the retry's own success could be mistaken for an earlier one.
+            // Check before retrying, or the retry's own success could count as an earlier one.
             let repetitions = await master.repetitionWarnings(
                 of: request.path,
                 within: request.call.filter
             )
-            // The retry reports any error of its plan, unless it is a repeated request.
+            // The plan only supplies warnings; the retry reports its errors, unless it is a repeat.
             let plan = await ifSuccessful {
                 try await operations.repairs.planRetry(
                     of: request.path,

@@ -9,8 +9,7 @@ enum SavedResponse {
 
     /// Encrypts `response` so that it can be decrypted only for the request that `context` names.
     ///
-    /// Returns `nil` for a failure or a stream. For a long response, it records only that there was
-    /// one.
+    /// Returns `nil` for a failure or a stream, and an empty string if the body is too long.
     static func encrypt(_ response: HTTPResponse, for context: String, in vault: Vault) -> Value? {
         guard response.status < 300, case .bytes(let body) = response.body else { return nil }
         guard body.count <= bodyLimit else { return .string("") }
@@ -18,6 +17,7 @@ enum SavedResponse {
             "status": .of(response.status),
             "headers": .array(response.headers.map { .of([$0.name, $0.value]) }),
         ]
+        // JSON text contains no zero byte, so one separates the head from the body.
         return .string(vault.seal(JSON.bytes(head) + [0] + body, for: context))
     }
 

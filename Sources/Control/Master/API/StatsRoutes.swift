@@ -123,7 +123,7 @@ struct StatsRoutes: RouteGroup {
         let prefix = RunTotals.key(on: day, tenant: tenant, job: "")
         let limit = page.limit ?? 100
         var range = LedgerRange(under: prefix)
-        range.after += page.cursor ?? ""
+        range.after += page.cursor ?? ""  // The cursor is a job's name, which ends the key.
         let sums = try await master.store.ledger(in: range, limit: limit)
         let items = sums.map {
             TotalsView(RunTotals($0.value), on: day, of: String($0.key.dropFirst(prefix.count)))

@@ -96,6 +96,7 @@ struct WorkerRoutes: RouteGroup {
         for view in views where view.state.known != .silent {
             guard let runs = view.runs, !runs.isEmpty else { continue }
             merged.runs = Set(runs + (merged.runs ?? [])).sorted { $0.text < $1.text }
+            // A worker with runs is not idle, and `leaving` overrides any other state.
             if merged.state.known == .idle || view.state.known == .leaving {
                 merged.state = view.state
             }

@@ -56,7 +56,7 @@ struct AttentionRoutes: RouteGroup {
         var items = items
         var failureKeys: [String: String] = [:]
         for (index, run) in failures {
-            items[index].lastLine = .some(lines[run.id])
+            items[index].lastLine = .some(lines[run.id])  // Present even without a line.
             guard items[index].kind == .failing else { continue }
             items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }
             items[index].lastRun = RunView(run)

@@ -20,6 +20,7 @@ struct BlockingRuns: Sendable {
         let now = master.clock.now
         var entries: [CurrentIncidents.Entry] = []
         var jobs: Set<UID> = []
+        // Consider one run per job: an unwatched one, or else the oldest, which is listed last.
         for run in running.filter(\.isUnwatched) + running.reversed()
         where jobs.insert(run.key.job).inserted {
             if !run.isUnwatched, try await !isBlocking(run, at: now) { continue }

@@ -36,6 +36,7 @@ extension CurrentIncidents {
         var keys: [String: String] = [:]
         for entry in entries {
             var topic = entry.incident.topic
+            // Follow the causes to their root; `seen` guards against a cycle.
             var seen: Set = [topic]
             while let cause = byTopic[topic]?.incident.cause, seen.insert(cause).inserted {
                 topic = cause

@@ -61,6 +61,7 @@ struct CurrentIncidents {
         let timers = try await Self.timerIncidents(master, of: tenant)
         seen += timers
         let present = Set(seen.map(\.incident.topic))
+        // A stored incident of a kind that this master checks itself is over if it is not seen now.
         for topic in alerts.open.keys
         where (topic.kind == .timers || ListedProblem.covers(topic)) && !present.contains(topic) {
             alerts.close(topic, as: .ended, at: now)
@@ -119,7 +120,7 @@ struct CurrentIncidents {
         }
     }
 
-    /// Member problems known only from the store: failed checks, and deaths that gossip forgot.
+    /// Gives another tenant the stored failed checks and node deaths of the default tenant.
     private static func storedMemberIncidents(
         among stored: [Incident],
         besides seen: [Entry],
@@ -186,7 +187,7 @@ struct CurrentIncidents {
         var merged: Set<Incident.Topic> = []
         let fresh = seen.map { entry in
             var entry = entry
-            // An incident stored as recovered is out of date if the problem is still seen.
+            // A topic's first entry takes the stored incident, unless that wrongly says recovered.
             if let stored = alerts[entry.incident.topic], !stored.isAwaitingQuietPeriod,
                 merged.insert(stored.topic).inserted
             {
@@ -195,7 +196,7 @@ struct CurrentIncidents {
             return entry
         }
         let rest = alerts.incidents.values.filter { $0.isListed && !topics.contains($0.topic) }
-            // Each tenant with a policy has its own incident about a member.
+            // Several tenants may store a member's incident; show only the default tenant's copy.
             .filter {
                 !forAll || $0.topic.kind.subject != .member || $0.topic.tenant == Tenancy.standard
             }
@@ -249,7 +250,7 @@ extension CurrentIncidents.Entry {
         return values["note"].flatMap(Reason.init(decoding:))
     }
 
-    /// The sort key: a hold, problems of members, the cluster and jobs, then recent failed runs.
+    /// The sort key: a hold, problems of members, the cluster and jobs, then failures newest first.
     fileprivate var order: (Int, Duration, Int, String) {
         let kind = incident.topic.kind
         let isFailure = AttentionView.Kind(kind) == .failing

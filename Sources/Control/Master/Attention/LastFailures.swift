@@ -35,8 +35,7 @@ enum LastFailures {
         return try await master.store.lastFailures(in: tenant) + shards
     }
 
-    /// Finds in the cache which `jobs` failed in their last run, and reads those runs from the
-    /// store.
+    /// Finds in the cache the `jobs` whose last run failed, and reads those runs from the store.
     private func cachedFailures(
         among jobs: [[String: JobSummary]],
         besides known: Set<String>,
@@ -44,7 +43,7 @@ enum LastFailures {
     ) async throws -> [RunRecord] {
         let last = try await master.lastRuns(of: jobs)
         var newest: [UID] = []
-        var failedShards: [RunID] = []
+        var failedShards: [RunID] = []  // Those that are not their job's newest run.
         for job in jobs.lazy.flatMap(\.values) {
             guard let run = last[job.uid] ?? nil, RunState.failures.contains(run.state),
                 !known.contains(run.id.text)

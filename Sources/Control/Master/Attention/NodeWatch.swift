@@ -28,7 +28,7 @@ final class NodeWatch: Sendable {
     private static let missLimit = 15
 
     private let state = Mutex(State())
-    /// The latest delivery attempt of each alarm at each channel, until the next check records it.
+    /// The latest delivery attempts, by index in `alarms` and channel, until a check records them.
     private let attempts = Mutex<[Int: [ObjectKey: Attempt]]>([:])
 
     /// The time since which at least one node has been alive; `nil` if none is.
@@ -64,7 +64,7 @@ final class NodeWatch: Sendable {
         var alarms = [
             LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name),
             LocalIncident(.notifierTrouble, of: Incident.notifierSubject, on: master.name),
-        ]
+        ]  // In the same order as their reasons in the loop below.
         let watch = MessageRuleCache(master.replica)
         await withDiscardingTaskGroup { group in
             await master.monitor.loop(

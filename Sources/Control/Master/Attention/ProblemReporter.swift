@@ -33,6 +33,7 @@ struct ProblemReporter {
                 Incident.notifierSubject,
                 in: Tenancy.standard
             )
+            // Without an earlier round to confirm these problems, the stored report stays as it is.
             if !former.isEmpty || entries.isEmpty {
                 master.nodeWatch.record(
                     notifierStall: lasting.first { $0.incident.topic == stall }?.view.reason

@@ -51,6 +51,7 @@ struct TenantSnapshot {
     /// Updates the master's index of jobs, and reports the jobs that it could not decode.
     private mutating func findUnreadable() async {
         let deadline = SystemClock.monotonic + Self.timeout
+        // The order is not needed, but asking for it updates the index.
         _ = await master.upcoming.order(of: tenant, after: master.clock.now, until: deadline)
         for name in await master.upcoming.unreadable(of: tenant) {
             let reason = Reasons.incidents.jobUnreadable()

@@ -40,7 +40,7 @@ struct BackupRoutes: RouteGroup {
             page.contents = contents
             return (page, next)
         }
-        let marker = try await backup.begin()
+        let marker = try await backup.begin()  // An empty cursor asks for the first page.
         // A store that rejects the audit entry, as when it is full, can still be backed up.
         do throws(StoreError) {
             try await master.store.post([.audit(master.audit("backup.create", marker.id, call))])

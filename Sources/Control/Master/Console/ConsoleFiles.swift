@@ -9,6 +9,7 @@ struct ConsoleFiles: Sendable {
     static let entry = "views/main.js"
 
     private static let builtIn = {
+        // The data alternates paths and contents as C strings, and ends with an empty path.
         var position = unsafe cconsole_files()
         func next() -> String {
             let text = unsafe String(cString: position)

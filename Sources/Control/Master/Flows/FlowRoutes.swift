@@ -29,6 +29,7 @@ struct FlowRoutes: RouteGroup {
             try await master.use(ofPool: request.path, as: caller(request))
         }
         Route(Endpoints.retryChain, .to(.retryRun)) { request in
+            // The plan is made only for its warnings.
             let plan = try await operations.repairs.planRetry(
                 of: request.path,
                 isAgain: false,

@@ -127,6 +127,7 @@ struct GraphViewer {
             items[name] = GraphView.Step { item in
                 item.name = name
                 item.after = spec.flow.after.mapValues(OpenEnum.init)
+                // If the caller may not see the chain's first job, this job is named instead.
                 item.first = graph.chainRoots[name].map { filter.admits($0) ? $0 : name }
                 item.schedule = spec.schedule
                 item.column = position.column

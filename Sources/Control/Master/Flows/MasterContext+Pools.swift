@@ -53,6 +53,7 @@ extension MasterContext {
         var (waiting, due) = ([String: Int](), [String: Instant]())
         for job in jobs.map({ Array($0.values) }) ?? [] {
             guard let pool = job.pool else { continue }
+            // `outlook.waiting` does not count shards, so they are added.
             waiting[pool, default: 0] +=
                 (outlook.waiting[job.uid] ?? 0) + (shards[job.uid]?.count ?? 0)
             guard let since = summary.jobs[job.uid]?.oldest[.waiting], since <= summary.clock else {

@@ -68,7 +68,7 @@ struct RunViewer {
         view.traceID = run.trace.traceID
         view.startParameters = values.startParameters
         view.results.merge(values.results) { $1 }
-        // For a dropped result, the log still has the value that was set before it.
+        // The log has a stale value for a dropped result, unless it only exceeded the total size.
         view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
         view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
         guard !run.state.isOpen, !run.state.isSuccessful else { return }

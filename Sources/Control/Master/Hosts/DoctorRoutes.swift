@@ -25,8 +25,7 @@ struct DoctorRoutes: RouteGroup {
         }
     }
 
-    /// Checks the members from their gossip and sessions, without contacting them, and the free
-    /// disk space of a SQLite store.
+    /// Checks members by gossip and sessions, without contacting them, and SQLite's disk space.
     func checkOtherMembers() async -> [CheckResult] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)

@@ -50,7 +50,7 @@ struct EphemeralNodeCleanup {
 
     private func forget(_ record: ObjectRecord) async throws {
         let name = NodeName(record.key.name)
-        // A node with a live session may only be cut off from gossip; let other nodes expire it.
+        // A live node may only be cut off from gossip; other nodes, if any, expire its session.
         let isLive = try await master.store.sessions().contains {
             $0.isLive && $0.node.name == name
         }

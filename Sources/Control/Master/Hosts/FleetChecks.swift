@@ -44,6 +44,7 @@ enum FleetChecks {
 
     /// Compares the `builds` of members that could have been installed from the same tar file.
     static func of(builds: [NodeName: String], among members: [Member]) -> [CheckResult] {
+        // A build is `ARCHITECTURE.DIGEST`, so this groups by release and architecture.
         let comparable = Dictionary(grouping: members.filter { builds[$0.name] != nil }) {
             $0.release + " " + (builds[$0.name] ?? "").prefix { $0 != "." }
         }

@@ -17,7 +17,7 @@ internal import Vocabulary
 /// The host presents a ticket, which is either a short-lived signed invitation or the secret of a
 /// join token, a stored credential that can be revoked.
 struct HostAdmission {
-    /// The largest request to join.
+    /// The size limit of a request to join.
     private static let requestBytes = 4_096
 
     let master: MasterContext
@@ -33,6 +33,7 @@ struct HostAdmission {
         let request = JoinRequest(lenient: try call.document())
         let ticket = try Self.refusingOnError { try Ticket(request.ticket) }
         let token = try await verify(ticket, for: request)
+        // A host that joins again may keep the names of the members that it already runs.
         for name in request.names where !request.configuredNames.contains(name) {
             try await requireFree(name)
         }
@@ -74,7 +75,7 @@ struct HostAdmission {
         if let end = token.expires, token.hasExpired(at: now) {
             throw Problems.hosts.joinTokenExpired(name, end)
         }
-        let allowed = token.scope.tags
+        let allowed = token.scope.tags  // A token without tags allows any.
         let others = request.tags.filter { allowed[$0.key] != $0.value }
         guard allowed.isEmpty || others.isEmpty else {
             throw Problems.hosts.tagsNotAllowed(name, NodeTags.arguments(for: others))

@@ -41,7 +41,7 @@ struct InvitationRoutes: RouteGroup {
             case .client: nil
             }
         let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
-        if role != nil { _ = try master.authority() }
+        if role != nil { _ = try master.authority() }  // Throws if the authority's key is missing.
         let end = master.clock.now + lifetime
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keyRing.activeKey) }
         let invitation = Invitation(
@@ -74,7 +74,7 @@ struct InvitationRoutes: RouteGroup {
     }
 
     private func issue(_ request: CertificateRequest) throws -> HTTPResponse {
-        _ = try master.authority()
+        _ = try master.authority()  // Throws if the authority's key is missing.
         guard
             let pem = ifSuccessful({
                 try master.client.certificates?.issue(request, at: master.clock.now)
@@ -101,7 +101,7 @@ extension MasterContext {
 
     /// The certificate authority with its key.
     func authority() throws -> CertificateAuthority {
-        _ = try trustedCertificate()
+        _ = try trustedCertificate()  // Throws if the cluster has no authority.
         do throws(MemberError) {
             if let authority = try client.certificates?.authority() { return authority }
         } catch {

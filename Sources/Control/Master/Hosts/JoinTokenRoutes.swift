@@ -44,7 +44,7 @@ struct JoinTokenRoutes: RouteGroup {
         do { _ = try NodeTags.parseForSettings(tags) } catch {
             throw Problem(.badRequest, .relaying("\(error)"))
         }
-        _ = try master.authority()
+        _ = try master.authority()  // Throws if this master cannot issue certificates.
         var token = JoinTokenView()
         token.name = body.name
         token.scope = body.scope

@@ -32,13 +32,14 @@ struct MemberRemover: Sendable {
         let record = try await requireGone().record
         let isConfirmed = if case .requested = cause { true } else { false }
         let lost = try await closeRuns(isConfirmedGone: isConfirmed)
+        // Clear the failed checks that the member has reported.
         try await master.store.report([], by: name, at: master.clock.now)
         switch cause {
         case .requested(let audit):
             try await master.keys.forget(name, registeredAs: record, audit: audit)
         case .automatic where record?.isDeleted != true:
             try await master.keys.forget(name, registeredAs: record, audit: nil)
-        case .automatic: break
+        case .automatic: break  // Its registration is already deleted.
         }
         master.log.info("member.forgotten", ["name": name.text])
         return lost
@@ -106,6 +107,7 @@ struct MemberRemover: Sendable {
         var busy: [SessionID] = []
         for session in left.filter({ $0.openRuns > 0 }).map(\.id) {
             let list = try await master.store.peerList(of: session)
+            // Only a node with a peer list can continue its runs during an outage.
             if isConfirmedGone || list == nil { busy.append(session) }
         }
         guard !busy.isEmpty else { return 0 }

@@ -42,7 +42,7 @@ struct JobRoutes: RouteGroup {
             let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
             let now = master.clock.now
             let schedule = try await master.schedules.schedule(of: record, job)
-            // `from` is inclusive, as users expect.
+            // `from` is inclusive. The default, `open`, is now unless a clock was ahead.
             let open = try await master.editor.firstOpenTime(of: record.uid, job)
             let start = query.from?.advanced(by: .milliseconds(-1)) ?? open
             let due = sequence(state: start) { last in

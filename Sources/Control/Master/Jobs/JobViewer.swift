@@ -55,6 +55,7 @@ struct JobViewer {
                 view.status.codedWarnings.append(Reasons.warnings.pingNotWatched())
             }
         }
+        // If the job's times are already decided far into the future, the next start follows them.
         let ahead = schedule == nil ? nil : cursor.flatMap { job.decided(by: $0, aheadOf: now) }
         if let ahead {
             view.status.codedWarnings.append(Reasons.warnings.decidedAhead(ahead, record.key.name))
@@ -116,6 +117,7 @@ struct JobViewer {
         let stored = try await master.store.ledger(Cooldown.key(uid))
         let end = Cooldown(stored).end(of: length, at: now)
         guard end > now else { return job.next(after: now, by: schedule) }
+        // A time that comes due during the cooldown starts when the cooldown ends.
         return job.next(after: end - length, by: schedule).map { max($0, end) }
     }
 

@@ -42,6 +42,7 @@ struct IncidentRoutes: RouteGroup {
                     in: request.tenant
                 )
                 .filter { filter.admits($0.name) }
+                // A silence that reaches beyond the caller's jobs is narrowed to them, or hidden.
                 silences = silences.compactMap { silence in
                     guard !filter.covers(silence.selector) else { return silence }
                     let names = jobs.filter(silence.selector.matches).map(\.name)

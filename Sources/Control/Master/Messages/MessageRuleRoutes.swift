@@ -46,6 +46,7 @@ struct MessageRuleRoutes: RouteGroup {
                 throw Problem.invalid(Problem.noSuch("channel", name.sanitized).reason, at: pointer)
             }
             return try await simulation(
+                // The draft is simulated alone; coverage includes the policies that stay.
                 of: rules.with(draft, in: caller.tenant) { _ in false },
                 within: rules.with(draft, in: caller.tenant) { $0 != body.name },
                 over: Self.week,

@@ -37,6 +37,7 @@ struct AgendaRoutes: RouteGroup {
         var read: [String: (uid: UID, hasFollowers: Bool)] = [:]
         let deadline = Self.deadline
         for summary in table.candidates(among: jobs) {
+            // Once the table has dropped jobs, it keeps none that starts at or after `cutoff`.
             let isBeyond = table.cutoff.map { summary.next.isNil(orAtLeast: $0) } == true
             guard !isBeyond, SystemClock.monotonic < deadline else {
                 view.isComplete = false

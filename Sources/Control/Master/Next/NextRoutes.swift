@@ -37,6 +37,7 @@ struct NextRoutes: RouteGroup {
                 // A wrong clock has already decided the times up to the cursor.
                 return cursor < start.scheduledTime
             }
+            // A caller that is limited to an app is told only the number of that app's jobs.
             let own =
                 filter.app.isLimited && found.isComplete
                 ? try await master.jobs(in: request.tenant, within: filter.app).count : nil
@@ -96,6 +97,7 @@ struct NextRoutes: RouteGroup {
         var nextJob = order.next()
         while items.count < (filter.query.limit ?? 20) {
             let row: Row
+            // Take the sooner of a listed job's later time and the next job's first time.
             if let first = later.last, (nextJob?.due).isNil(orAtLeast: first.due) {
                 later.removeLast()
                 row = first

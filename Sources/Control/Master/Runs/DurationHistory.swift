@@ -39,7 +39,7 @@ struct DurationHistory {
         )
     }
 
-    /// Creates a history of daily means, for frequent jobs whose runs are pruned within hours.
+    /// Creates a history of daily means, each at noon UTC, for jobs whose runs are pruned in hours.
     ///
     /// A few long runs lift a mean far above the median, so no history mixes days and runs.
     init(days: [(day: CivilDate, totals: RunTotals)]) {

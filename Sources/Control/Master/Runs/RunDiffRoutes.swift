@@ -19,6 +19,7 @@ struct RunDiffRoutes: RouteGroup {
 
     var routes: [Route] { Route(Endpoints.runDiff, .role(.reader), diff) }
 
+    /// Compares definitions and values, and returns the first and last log lines that are new.
     private func diff(
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
     ) async throws -> RunDiffView {
@@ -61,6 +62,7 @@ struct RunDiffRoutes: RouteGroup {
         }
         view.hasAllLines =
             !run.state.isOpen && ours.isWhole && theirs.isWhole && indexes.count <= Self.lineLimit
+        // The first new lines may precede the tails, so the beginnings of the logs are read too.
         async let ourStart = lines(before: ours, of: run, bytes: Self.logBytes)
         async let theirStart = lines(before: theirs, of: other, bytes: Self.otherLogBytes)
         guard let ourStart = await ourStart, let theirStart = await theirStart else { return view }
@@ -116,6 +118,7 @@ struct RunDiffRoutes: RouteGroup {
         guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
         var filter = RunFilter.matching(job: run.key.job, states: [.succeeded], before: run.id)
         var other: RunRecord?
+        // Read up to three pages. Without the same shard, any from another scheduled time is used.
         for limit in [20, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)

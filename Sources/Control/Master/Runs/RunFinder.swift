@@ -50,7 +50,7 @@ struct RunFinder {
     func runs(limit: Int) async throws -> (runs: [RunRecord], next: RunID?) {
         var filter = filter
         var found: [RunRecord] = []
-        var reached: RunID?
+        var reached: RunID?  // Where the scan stopped, if older runs may remain.
         if let matching, matching.count > Self.perJobQueryLimit {
             filter.limit = 500
             for _ in 0..<Self.scanLimit / filter.limit {
@@ -62,11 +62,13 @@ struct RunFinder {
             }
         } else {
             filter.limit = limit + 1
+            // Query each matching job, or else once for the named job (`nil` for all jobs).
             for job in matching?.map(Optional.some) ?? [filter.job] {
                 filter.job = job
                 found += try await master.runs(filter)
             }
         }
+        // Runs of timers that are older than the scanned runs belong to a later page.
         found += try await runningTimers().filter { run in reached.map { run.id > $0 } ?? true }
         found.sort { $0.id > $1.id }
         // A job that was renamed into the app has runs from before that.

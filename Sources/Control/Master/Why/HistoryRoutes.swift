@@ -56,6 +56,7 @@ struct HistoryRoutes: RouteGroup {
 
         var history = JobHistory(facts, from: start, limit: limit)
         for time in history.pausedTimes {
+            // The pause is the first job's if `timeline` shows one, and otherwise this job's own.
             let held =
                 facts.timeline.span(at: time)?.period.isPaused == true ? first.record : record
             facts.windows[time] = try await operations.windows.window(catchingUp: time, of: held)
@@ -67,7 +68,7 @@ struct HistoryRoutes: RouteGroup {
         return await view(of: history, facts)
     }
 
-    /// Counts the runs after each of `times`, newest first, until pruning explains the rest.
+    /// Counts the runs after each of `times`, newest first, until they reach the number kept.
     private func countRuns(
         of job: UID,
         after times: [Instant],

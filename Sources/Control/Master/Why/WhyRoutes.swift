@@ -123,6 +123,7 @@ struct WhyRoutes: RouteGroup {
         }
         var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
+        // Without a valid scheduled time, take the latest run or start since any withdrawal.
         if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil {
             let last = RunFilter.matching(job: job, before: .bound(after: now), limit: 1)
             let keys = try await master.runs(last).map(\.key) + waiting.map(\.key)
@@ -136,7 +137,7 @@ struct WhyRoutes: RouteGroup {
             )
         }
         let question = WhyQuestion(requested, at: now, along: timeline, besides: others)
-        // Only a time that was taken to mean a later start needs this read.
+        // If `given` was taken to mean a later start, check that against any skip that covers it.
         guard let given, !WhyQuestion.matchRange(of: given).contains(question.at) else {
             return question
         }
@@ -294,6 +295,7 @@ struct WhyRoutes: RouteGroup {
     /// The skipped ranges that contain `time`, as far as a bounded read finds them.
     ///
     /// Skips are ordered by their ends, so a long range comes after the single skips inside it.
+    /// The read is therefore complete once it finds a skip that cannot be inside a range.
     func skips(
         of job: UID,
         covering time: Instant

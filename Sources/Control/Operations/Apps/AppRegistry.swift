@@ -100,6 +100,7 @@ package struct AppRegistry: OperationService {
             all.sort { ($0.app, $0.address) < ($1.app, $1.address) }
         }
         for (index, address) in all.map(\.address).enumerated() {
+            // The host is the second part of `http://host:port/`.
             let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
             all[index].isDrained = !drained.isDisjoint(with: [address, String(host)])
         }

@@ -76,7 +76,7 @@ package struct AppService: OperationService {
         in tenant: String
     ) async throws -> [AppDeclarationView] {
         let prefix = LedgerKind.workerLog.key(in: tenant)
-        let cursor = query.page.cursor ?? ""
+        let cursor = query.page.cursor ?? ""  // It begins with an app's name and a space.
         func views(_ stored: Value?, of app: String) -> [AppDeclarationView] {
             DeclarationLog(lenient: stored ?? .null).records.map { $1.view($0, of: app) }
                 .filter { $0.cursor > cursor }

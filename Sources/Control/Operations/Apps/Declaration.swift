@@ -74,7 +74,7 @@ extension Problem {
     /// The first field error, or else the reason, short enough to be stored.
     var shortReason: Reason {
         let field = errors.first.map { error in
-            // The position of a job in the request means nothing to the reader.
+            // Strip `#/items/N/`, since a job's position in the request means nothing to users.
             let path = error.pointer.split(separator: "/", maxSplits: 3)
             let field = path.count == 4 && path[1] == "items" ? String(path[3]) : error.pointer
             let shown = field.truncated(to: RejectionService.pointerBytes)

@@ -11,7 +11,8 @@ extension DeclarationAttempt {
     ///
     /// The job keeps its spec, so it is valid even if the rest of the declaration never applies.
     mutating func renameJobs() async throws {
-        // Two processes that each list the other's name must not rename the job back and forth.
+        // Only another build or a new declaration may undo a rename. Otherwise two processes that
+        // list each other's name would rename the job back and forth.
         let mayRenameBack = code.build != state.build || state.log.records[code.id] == nil
         for (name, formerNames) in code.formerNames.sorted(by: { $0.key < $1.key })
         where code.specs[name] != nil && (mayRenameBack || state.newNames[name] == nil) {
@@ -37,6 +38,7 @@ extension DeclarationAttempt {
         for (name, formerNames) in code.formerNames where code.specs[name] != nil {
             for former in formerNames {
                 guard let spec = try await editor.current(caller.job(former))?.jobSpec else {
+                    // No job has the former name, so only policies can still need a warning.
                     let left = policies.filter {
                         !PolicyCoverage($0, body: $1.body)
                             .namesLost(by: JobRenames([former: name])).isEmpty
@@ -82,9 +84,10 @@ extension DeclarationAttempt {
         }
         next.sets.rename(renames)
         next.log.rename(renames)
+        // Earlier former names follow the rename, except `name` itself and those of dropped jobs.
         for (former, new) in state.newNames { next.newNames[former]?.name = renames[new.name] }
         next.newNames = next.newNames.filter { $0 != name && next.jobs[$1.name] != nil }
-        let listed = code.formerNames[name] ?? []
+        let listed = code.formerNames[name] ?? []  // Unlisted ones are kept up to a limit.
         let unlisted = next.newNames.filter { $1.name == name && !listed.contains($0) }.keys
             .sorted()
         for former in unlisted.dropFirst(AppService.formerNameLimit) { next.newNames[former] = nil }
@@ -109,6 +112,7 @@ extension DeclarationAttempt {
         var newNames: [String: String] = [:]
         let renamed = state.newNames.filter { code.build <= $1.build }.mapValues(\.name)
         for (old, new) in renamed.sorted(by: { $0.key < $1.key }) {
+            // The code declares the old name without the new one, or has it only in an `after`.
             let usesOldName = names.contains(old) ? !names.contains(new) : followed.contains(old)
             guard usesOldName else { continue }
             guard try await editor.current(caller.job(old)) == nil else { continue }

@@ -13,7 +13,7 @@ extension DeclarationAttempt {
     /// - Returns: The jobs that have changed, each in a commit of its own.
     @discardableResult
     mutating func takeOverJobs(at now: Instant) async throws -> Set<String> {
-        // Of many equal processes, only a few ask the nodes.
+        // Of the named processes that send one list, only the few on record ask the nodes.
         guard code.process == nil || state.log.lists(code) else { return [] }
         var reports: LiveWorkers?
         var changed: Set<String> = []
@@ -29,7 +29,7 @@ extension DeclarationAttempt {
             if reports == nil { reports = await liveWorkers() }
             guard reports?.mayRun(handler, from: present.minimumBuild, after: silence) == false
             else { continue }
-            // If this build's own spec is refused, only `worker.build` changes.
+            // Try this build's own spec, and else the present one, changing only `worker.build`.
             for spec in [code.specs[name], present.spec].compactMap(\.self) {
                 do {
                     if try await replace(entry, of: name, by: spec) { changed.insert(name) }

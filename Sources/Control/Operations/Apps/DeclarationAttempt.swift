@@ -35,6 +35,7 @@ struct DeclarationAttempt {
         if state.isNew { try await service.ensureAppCapacity(in: caller.tenant) }
         let now = editor.clock.now
         let isRecent = state.changedAt.duration(to: now) < Self.startupTime
+        // A build that was declared just now counts as active before the nodes know its workers.
         let greatest = max(newestLiveBuild, isRecent ? state.build : 0)
         if code.build >= greatest { try await renameJobs() }
         try await reviewFormerNames()
@@ -158,7 +159,7 @@ struct DeclarationAttempt {
         let needsLiveWorkers =
             !next.log.owners(of: differing, against: code, among: .unknown, at: now).isEmpty
             || next.log.records.contains { $0 != code.id && $1.isReported }
-        // Of many equal processes, only a few ask the nodes.
+        // To limit the load, a process asks only if it is listed by name or has changed the log.
         let asks = needsLiveWorkers && (next.log.lists(code) || next.log != state.log)
         let live = asks ? await liveWorkers() : .unknown
         next.log.endReports(besides: code, among: live, at: now)

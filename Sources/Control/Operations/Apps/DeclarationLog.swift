@@ -42,7 +42,7 @@ struct DeclarationLog: Equatable {
             ?? .epoch
     }
 
-    /// Records that a process has sent `code`.
+    /// Records that a process has sent `code`, and drops stale senders and expired records.
     mutating func enter(_ code: Declaration, at now: Instant) {
         var record = records[code.id] ?? DeclarationRecord(build: code.build, since: now)
         if Self.isStale(record.seen, at: now) { record.contestedSince = .epoch }
@@ -53,6 +53,7 @@ struct DeclarationLog: Equatable {
             var sender = sender(of: code) ?? .init(since: now)
             sender.seen = DeclaredSets.renewed(sender.seen, at: now)
             record.senders[name] = sender
+            // A process is listed under only one declaration: `record`, which is stored below.
             for id in records.keys { records[id]?.senders[name] = nil }
         } else {
             record.unlistedSeen = DeclaredSets.renewed(record.unlistedSeen, at: now)
@@ -147,7 +148,7 @@ struct DeclarationLog: Equatable {
         var jobs = code.specs.mapValues { _ in state }
         for name in contested.keys { jobs[name] = .contested }
         for name in code.refused.keys { jobs[name] = .refused }
-        // A reason may differ each time, which alone must not cause a write.
+        // A reason may differ each time, so update it only if the record changes anyway.
         if jobs != record.jobs || record.seen == now {
             let all = contested.merging(code.refused) { $1 }.sorted { $0.key < $1.key }
             let first = all.prefix(Self.reasonLimit).map { ($0.key, $0.value.shortReason) }

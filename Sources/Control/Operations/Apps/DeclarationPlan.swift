@@ -38,8 +38,7 @@ struct DeclarationPlan {
         }
     }
 
-    /// Plans to create or update the jobs in `specs`, and to pause those that are no longer
-    /// declared.
+    /// Plans to create or update the jobs in `specs`, and to pause those no longer declared.
     ///
     /// `named` has the jobs that any process of the app still declares, which are not paused.
     mutating func planEdits(_ specs: [String: Value], sparing named: Set<String>) async throws {
@@ -95,6 +94,7 @@ struct DeclarationPlan {
     private mutating func planChange(of stored: StoredJob, to spec: DeclaredSpec?) async throws {
         let (record, job) = stored
         let name = record.key.name
+        // A job that is not this app's is left alone; if the app never declared it, it is refused.
         guard case .worker(let task) = job.spec.task, task.app == app else {
             if spec == nil { jobs[name] = jobs[name]?.with(["dropped": true]) }
             guard jobs[name] != nil else {

@@ -17,7 +17,7 @@ struct DeclarationRecord: Equatable {
     var since = Instant.epoch
     /// The worker processes that have sent the list, by name.
     var senders: [String: Sender] = [:]
-    /// When a process last sent it that gave no name, or for which `senders` had no room.
+    /// When the list was last sent by a process that gave no name, or did not fit into `senders`.
     var unlistedSeen = Instant.epoch
     /// What came of each job, by its present name.
     var jobs: [String: AppDeclarationView.State] = [:]
@@ -42,7 +42,7 @@ struct DeclarationRecord: Equatable {
             (view.since, view.lastSeen) = (since, seen)
             view.state = OpenEnum(state)
             view.workers = senders.sorted { ($1.value.seen, $0.key) < ($0.value.seen, $1.key) }
-                .map(\.key)
+                .map(\.key)  // The most recently seen comes first; ties are ordered by name.
             view.hasOtherWorkers = unlistedSeen.duration(to: seen) < DeclaredSets.timeout
             view.jobs = jobs.sorted { $0.key < $1.key }.map { name, state in
                 DeclaredJobView { job in

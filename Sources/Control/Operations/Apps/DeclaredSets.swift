@@ -63,7 +63,7 @@ struct DeclaredSets: Equatable {
 
     /// Records a declaration from the current build, and drops the sets that it makes obsolete.
     mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
-        // Silence means nothing while no declaration arrived at all, as when all nodes were down.
+        // Restart the timeout for a new build, or if nothing arrived, as when all nodes were down.
         if build != self.build || lastDeclared.duration(to: now) >= Self.timeout { since = now }
         let gap = lastDeclared.duration(to: now)
         for name in conflicts.keys { conflicts[name]?.resume(after: gap, at: now) }
@@ -79,18 +79,16 @@ struct DeclaredSets: Equatable {
         }
         let since = since
         entries.removeAll { entry in
-            // For an app without build numbers, silence is the only sign of new code.
+            // Sets of the current build never time out, unless the app has no build numbers (0).
             let isOutdated = entry.build != build || build == 0
             return isOutdated && max(since, entry.seen).duration(to: now) >= Self.timeout
         }
     }
 
-    /// Records conflicts between processes of one build, and returns the specs that must not
-    /// change.
+    /// Records conflicts among processes of one build, and returns the specs that must not change.
     ///
     /// `present` has the specs in force and `specs` the ones just declared, by job name. While
-    /// processes disagree about a job, its present spec is kept so that it does not flip back and
-    /// forth.
+    /// processes disagree about a job, its present spec is kept so that it does not alternate.
     mutating func specsToKeep(
         _ present: [String: Value],
         against specs: [String: Value],

@@ -18,6 +18,7 @@ struct DeclaredSpec: Equatable {
     init(_ spec: Value, of build: Int, replacing former: Self?) {
         self.spec = spec
         let isSame = Self.inputs(of: spec) == Self.inputs(of: former?.spec ?? [:])
+        // Unchanged inputs keep the former minimum, which a rollback to an older build lowers.
         let needed = isSame ? min(former?.minimumBuild ?? 0, build) : build
         minimumBuild = spec[Self.task]?[Self.buildField] == nil ? needed : 0
     }

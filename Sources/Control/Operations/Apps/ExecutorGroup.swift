@@ -54,6 +54,7 @@ extension AppRegistry {
             }
             try TenantLimit.apps.requireCapacity(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
+            // This checks for room for one more, so count all addresses but the last as present.
             try TenantLimit.executors.requireCapacity(beside: count - 1, in: caller.tenant)
         }
         try await Ledger.retrying {

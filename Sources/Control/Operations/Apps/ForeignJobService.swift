@@ -118,6 +118,7 @@ package struct ForeignJobService: OperationService {
         let manifest: Value = [
             "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
         ]
+        // The dry run only builds the edits, which the caller commits together with the job.
         return try await manifests.apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
     }
 

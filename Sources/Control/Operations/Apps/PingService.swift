@@ -31,8 +31,7 @@ package struct PingService: OperationService {
 
     /// Records a ping of `job`; one that reports the end of the work also starts a run to show it.
     ///
-    /// `id` pairs a start ping with its end ping, and makes a repeated end count once; it may be
-    /// empty.
+    /// `id`, which may be empty, pairs a start with its end, and makes a repeated end count once.
     package func ping(
         _ job: ObjectRecord,
         _ signal: PingState.Signal,
@@ -129,6 +128,7 @@ package struct PingDeadlines {
 
     /// The earliest time at which a ping can be missing, whatever arrives after `now`.
     package func earliest(at now: Instant) -> Instant? {
+        // A ping can be missing only when the grace period after one of these times is over.
         let origins = [now, state.started, nextPing, first]
         return origins.compactMap { $0?.advanced(by: task.grace) }.filter { $0 >= now }.min()
     }

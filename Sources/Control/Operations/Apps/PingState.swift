@@ -134,6 +134,7 @@ extension PingTask {
         func next(after last: Instant) -> Instant? {
             schedule.map { $0?.next(after: last) } ?? last + period
         }
+        // A pause that begins before the next ping is overdue restarts the wait at its end.
         for pause in job.plannedPauses.map(\.activated) where last < pause.end {
             guard let due = next(after: last), pause.since < due + grace else { break }
             last = pause.end

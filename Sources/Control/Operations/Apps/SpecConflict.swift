@@ -57,6 +57,7 @@ struct SpecConflict: Equatable {
         rivalSeen = DeclaredSets.renewed(rivalSeen, at: now)
         let isNew = !rivals.contains(hash) && rivals.count < Self.rivalLimit
         if isNew { rivals.append(hash) }
+        // A rival replaces the earlier spec only when first sent, but may always replace a rival.
         return isNew || Self.hash(present) != earlier
     }
 

@@ -15,6 +15,7 @@ struct SpecMerge: Equatable {
             Self.outcomes(in: spec["after"]).filter { !granted.contains($0.key) }
         }
         var former = former
+        // If users have only added granted jobs, treat `after` as unchanged by them.
         if let after = present["after"], !granted.isEmpty, own(former) == own(present) {
             former = former.with(["after": after])
         }
@@ -62,7 +63,7 @@ struct SpecMerge: Equatable {
             if prefix.isEmpty, name == "worker" {
                 merged[name] = merge(former?[name], next?[name], present?[name], prefix: "worker.")
             } else if present?[name] == former?[name] {
-                merged[name] = next?[name]
+                merged[name] = next?[name]  // No user has changed it, so the code decides.
             } else if present?[name] != next?[name] {
                 kept.append(prefix + name)
             }

@@ -60,6 +60,7 @@ package struct Caller: Equatable, Sendable {
     /// service's token for that app, or permission to edit the job anyway.
     package func requireWorkerAccess(of name: String) throws {
         let isServiceOfApp = app != nil && !isUser && role != .reader
+        // A caller who is restricted to another app is always refused.
         let isAllowed = (app ?? name) == name && (isServiceOfApp || may(.editJob))
         guard !isAllowed else { return }
         throw Problems.apps.tokenNotForWorker(self.name, name.sanitized)
@@ -74,7 +75,6 @@ package struct Caller: Equatable, Sendable {
         return worker
     }
 
-    /// Refuses a caller who does not have `permission`.
     package func require(_ permission: Permission) throws {
         guard !may(permission) else { return }
         if !permission.isAboutJobs { try requireWholeTenant() }
@@ -96,7 +96,6 @@ package struct Caller: Equatable, Sendable {
     /// The key of the job `name` in the caller's tenant.
     package func job(_ name: String) -> ObjectKey { key(.job, name) }
 
-    /// The key of the object `name` in the caller's tenant.
     func key(_ kind: ObjectKind, _ name: String) -> ObjectKey {
         ObjectKey(tenant: tenant, kind: kind, name: name)
     }

@@ -36,7 +36,7 @@ package enum ObjectExpectation: Equatable, Sendable {
         }
     }
 
-    /// The edit that deletes `record` under this precondition.
+    /// The edit that deletes `record`; `.present` and `.anything` accept any version.
     func deletion(of record: ObjectRecord) throws -> ObjectEdit {
         let version = try edit(of: record.key, on: record)
         return Editor.delete(record, expecting: requiresExactState ? version ?? .any : .any)

@@ -28,7 +28,7 @@ package struct Backup: OperationService {
     static let pageBytes = 256 << 10
     /// The time limit for a page of skipped times, which takes one store call per job.
     private static let timeLimit = Duration.seconds(3)
-    private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
+    private static let endOfTime = Instant(unixSeconds: 253_402_300_799)  // The end of 9999.
 
     package let editor: Editor
 
@@ -89,6 +89,7 @@ package struct Backup: OperationService {
         for record in records where record.revision > start {
             // Leave out jobs, which would need their cursors and their own references too.
             let named = Reference.all(in: record.body, of: record.key).filter { $0.kind != .job }
+            // Pages are in key order, so an object with a greater key is still to come.
             keys.formUnion(named.map { $0.key(in: record.key.tenant) }.filter { $0 < record.key })
         }
         var referents: [ObjectRecord] = []
@@ -105,6 +106,7 @@ package struct Backup: OperationService {
     package func skips(
         at cursor: SkipCursor
     ) async throws -> (skips: [RunEvent], next: SkipCursor?) {
+        // The previous page ended within this job, so return only its further skips.
         if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
             let rest = try await skips(of: job, from: from)
             return (rest.skips, rest.next)
@@ -143,8 +145,7 @@ package struct Backup: OperationService {
         try await droppedWorkEntries() + payloadForms.unrecordedDefault()
     }
 
-    /// Entries for the restored cluster that name the jobs with waiting starts or failure
-    /// incidents.
+    /// Entries for the restored cluster that name jobs with waiting starts or failure incidents.
     ///
     /// A backup contains neither, so these entries tell the operator what the restore has lost.
     private func droppedWorkEntries() async throws -> [LedgerEntry] {

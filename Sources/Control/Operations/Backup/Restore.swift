@@ -110,7 +110,7 @@ package struct Restore: OperationService {
                 && present[$0.record.key] == $0.record.uid
         }
         var until = clock.now
-        // An earlier call has committed the page, and its jobs have been running since.
+        // If an earlier call committed this page, its jobs have missed times only up to then.
         if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do {

@@ -54,7 +54,7 @@ package actor CalendarCache {
     package func jobs(using key: ObjectKey) async throws -> [(name: String, use: CalendarUse)] {
         var users: [(name: String, use: CalendarUse)] = []
         try await replica.forEach(.job, in: key.tenant) { record in
-            // An unreadable job may still name the calendar that it uses.
+            // `jobSpec` is lenient, since an invalid job may still name the calendar that it uses.
             guard record.body.contains(Self.calendarMarker),
                 let use = record.jobSpec?.rules.calendar,
                 use.names.contains(key.name)

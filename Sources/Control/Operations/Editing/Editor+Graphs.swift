@@ -41,6 +41,7 @@ extension Editor {
             try await requireUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             var writes = try await poolWrites(for: edits, in: tenant)
+            // The stored steps of a deleted job expire now.
             for case (let edit, let former?) in linked where edit.body == nil {
                 writes.append(.expire(FlowStep.prefix(of: former.uid), at: clock.now))
             }
@@ -66,11 +67,9 @@ extension Editor {
         guard old.isEmpty else { throw Problems.edits.releaseLacksFeature(name, what, old, "read") }
     }
 
-    /// Validates the dependency graph that `edits` would produce, and updates each job's stored
-    /// links.
+    /// Validates the dependency graph that `edits` would produce, and updates the jobs' links.
     ///
-    /// Returns `edits` with the new links, followed by an edit for every other job whose links
-    /// change.
+    /// Returns `edits` with the new links, then an edit for every other job whose links change.
     private func link(_ edits: [ObjectEdit], in tenant: String) async throws -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
@@ -127,7 +126,7 @@ extension Editor {
         let copies = grown.map { first in
             (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
         }
-        // The rest of the commit needs room too.
+        // Copies up to this size always pass. Larger ones must leave as much room for the rest.
         let reserve = Limits.chainParameterBytes
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
             try await !ledger.acceptsRequest(ofBytes: largest.bytes + reserve)
@@ -158,8 +157,7 @@ extension Editor {
         return try await linkedJobs(to: named, in: tenant, knowing: known, count: count)
     }
 
-    /// The writes that copy the edited pools' limits to the ledger, where claims of runs check
-    /// them.
+    /// The writes that copy the edited pools' limits to the ledger, where claims check them.
     ///
     /// Throws if an edited job names a pool that does not exist.
     private func poolWrites(

@@ -24,6 +24,7 @@ extension Editor {
             let spec = job.spec
             let times = zones.schedule(spec.schedule, zone: spec.timeZone, seed: former.uid.text)?
                 .anchored(by: spec.rules.bounds)
+            // Allow the edit if no scheduled time is near enough for its run to be delayed.
             guard let time = times?.next(after: now - longest),
                 time <= now + JitterChange.activationDelay
             else { continue }

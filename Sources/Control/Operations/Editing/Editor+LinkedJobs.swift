@@ -44,7 +44,7 @@ extension Editor {
         var seen = Set(names)
         var rest = Array(seen)
         while let name = rest.popLast() {
-            var record = known[name] ?? nil
+            var record = known[name] ?? nil  // This is `nil` if the job is unread or missing.
             if !known.keys.contains(name) {
                 record = try await current(ObjectKey(tenant: tenant, kind: .job, name: name))
                 if let record { try count(record.body) }

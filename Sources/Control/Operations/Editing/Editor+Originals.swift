@@ -6,7 +6,6 @@ internal import Vocabulary
 extension Editor {
     private static let originalsAtOnce = 100
 
-    /// The ledger key of the original document of `job`.
     static func originKey(_ job: ObjectKey) -> String {
         LedgerKind.origin.key(job.name, in: job.tenant)
     }
@@ -28,6 +27,7 @@ extension Editor {
         for steps: [Replacement],
         besides writes: [LedgerWrite]
     ) async throws -> [LedgerWrite] {
+        // A deletion has no body, and a new or renamed job has no former record under its key.
         let jobs = steps.filter { edit, former in
             edit.key.kind == .job && (edit.body == nil || former?.key != edit.key)
         }

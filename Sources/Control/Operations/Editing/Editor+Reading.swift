@@ -97,15 +97,14 @@ extension Editor {
 
     /// Sets the anchor of `spec`, the time from which its schedule's intervals are counted.
     ///
-    /// While some member's release cannot read anchors, none is added to a job that has not used
-    /// them.
+    /// While some member's release cannot read anchors, only jobs that already use them get one.
     package func chooseAnchor(of spec: inout JobSpec, replacing present: ObjectRecord?) {
         guard spec.canBeAnchored else { return }
         let former = present?.jobSpec
         if fleet.lacking(.cycles).isEmpty || former?.hasCycleOrAnchor == true {
             spec.chooseAnchor(replacing: former)
         } else if spec.rules.bounds.anchor == .epoch {
-            spec.rules.bounds.anchor = nil
+            spec.rules.bounds.anchor = nil  // Without an anchor, intervals count from 1970 too.
         }
     }
 

@@ -34,6 +34,7 @@ extension Editor {
         try GatedFeature.poolRate.check(steps, in: fleet)
         // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
         for step in steps where caller.role != .worker { try await checkWaitingTimers(step) }
+        // The jobs that lose their `timers` setting; deleted jobs are not among them.
         let losing = steps.compactMap { edit, former in
             former?.jobSpec?.timers != nil && edit.job.map { $0.spec.timers == nil } == true
                 ? former : nil

@@ -22,7 +22,6 @@ package struct Editor: Sendable {
     var ledger: Ledger { Ledger(store) }
     package var schedules: JobSchedules { JobSchedules(calendars: calendarCache, zones: zones) }
 
-    /// Looks up tenants and the objects they own.
     package var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
 
     /// Commits `edits` for `caller`, or computes their result in a dry run.
@@ -65,8 +64,7 @@ package struct Editor: Sendable {
         }
     }
 
-    /// Checks quotas, then commits the validated `steps` with their audit entries, or dry-runs
-    /// them.
+    /// Checks quotas, then commits the validated `steps` with audit entries, or dry-runs them.
     ///
     /// `ownGuards` are further ledger writes for the same commit, which fails if their conditions
     /// no longer hold.
@@ -79,7 +77,7 @@ package struct Editor: Sendable {
         let edits = steps.map(\.edit)
         guard case .change(let id) = intent else {
             try await tenancy.announce(edits.growingTenants)
-            _ = try await admit(edits)
+            _ = try await admit(edits)  // This throws if a quota would be exceeded.
             return try await plan(edits, author: caller.author)
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
@@ -188,7 +186,6 @@ extension Editor {
         return ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: change)
     }
 
-    /// The edit that makes `job` the state of `key`.
     static func put(_ job: Job, as key: ObjectKey, expecting: EditExpectation) -> ObjectEdit {
         ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: .storing(job))
     }

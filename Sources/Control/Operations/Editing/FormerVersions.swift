@@ -46,7 +46,7 @@ struct FormerVersions {
             step = min(2 * step, EditTrail.versionsAtOnce)
             guard entries.isEmpty else { continue }
             // Masters of release 0.1.0 kept no versions, so a gap may be of any length.
-            upper = oldest
+            upper = oldest  // Then raised to just above the next older version, if there is one.
             try await forEachEntry(before: lower) { upper = number(of: $0) + 1 }
         }
         let isAll = kept.last.map { number(of: $0) == oldest } ?? true
@@ -107,6 +107,7 @@ extension Editor {
             }
             versions.append((ObjectHead(lenient: version), spec?.keep))
         }
+        // The version in force at `start`; if it is missing, `[nil]` makes the result zero.
         let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }
         var least = present
         for keep in first.map({ versions[$0...].map(\.keep) }) ?? [nil] {

@@ -65,7 +65,7 @@ struct GatedFeature: Sendable {
         PoolSpec(body: $0)?.rate != nil
     }
 
-    /// It is checked once the links between the jobs are known.
+    /// A webhook job with followers, which is checked once the links between jobs are known.
     static let hookChains = Self(
         feature: .timerGroups,
         name: "a job after a webhook",

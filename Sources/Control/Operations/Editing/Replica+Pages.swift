@@ -23,7 +23,7 @@ extension Replica {
             return try await records(kind: kind, tenant: tenant, after: after, limit: limit)
         }
         guard let tenant else { return [] }
-        // Names such as `APP-2` lie between `APP` and the names that begin with `APP/`.
+        // `APP` is read by itself, as names such as `APP-2` lie between it and those under `APP/`.
         let key = ObjectKey(tenant: tenant, kind: kind, name: app)
         let first = after.map { $0 >= key } == true ? nil : try await object(key)
         let start = ObjectKey(tenant: tenant, kind: kind, name: max(after?.name ?? "", app + "/"))

@@ -48,6 +48,7 @@ enum SpecDiff {
             if let entries = entries(old ?? [], new ?? []) { return ["\(path): \(entries)"] }
             return ["\(path): \(text(old)) → \(text(new))"]
         }
+        // Both values are strings or absent, so the field is compared line by line.
         if [old, new].allSatisfy({ $0.map { $0.string != nil } ?? true }) {
             texts.addField(from: old?.string, to: new?.string, at: path)
             return []

@@ -104,7 +104,7 @@ struct TextDiff {
         return text.truncated(to: lineBytes)
     }
 
-    /// The fewest lines to remove and add before both sides match again, or end.
+    /// The fewest lines to remove and add until both sides match or end, up to `shownLines` in all.
     private static func shortestChange(
         from old: Lines,
         to new: Lines

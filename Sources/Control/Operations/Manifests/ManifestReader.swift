@@ -12,7 +12,7 @@ internal import Vocabulary
 struct ManifestTarget {
     let key: ObjectKey
     let spec: Value
-    /// The stored object, if there is one.
+    /// The stored object, if there is one; for a rename, it still has the former name.
     let present: ObjectRecord?
     /// The location of the spec in the request.
     let pointer: String
@@ -38,7 +38,7 @@ struct ManifestReader {
     /// The objects that the manifests so far have named.
     private var seen: Set<ObjectKey> = []
 
-    private var previewsLeft = 20
+    private var previewsLeft = 20  // Goes negative once 20 schedules have been previewed.
 
     init(
         _ editor: Editor,
@@ -103,6 +103,7 @@ struct ManifestReader {
         }
         let key = caller.key(kind.objectKind, name)
         let (present, note) = try await editor.target(of: manifest, key, at: pointer)
+        // A rename reserves the former name, which no other manifest of the request may use.
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
             let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
             throw Problem.invalid(Problems.renames.formerNameInUse(old.name), at: location)

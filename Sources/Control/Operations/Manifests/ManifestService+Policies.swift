@@ -30,6 +30,7 @@ extension ManifestService {
             }
             let own = jobs.filter(policy.selector.matches)
             for (name, other) in all {
+                // Warn if `other` alerts the same people sooner; these job edits would prevent it.
                 let edits = policy.calmUndone(by: other)
                 guard !edits.isEmpty, let job = own.first(where: other.selector.matches) else {
                     continue

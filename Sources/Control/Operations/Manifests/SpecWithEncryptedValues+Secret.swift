@@ -22,7 +22,7 @@ extension SpecWithEncryptedValues {
             encrypted = stored?.ciphertext
             encryptedAt = stored?.writtenAt
         }
-        guard values == nil, old == nil else { return }
+        guard values == nil, old == nil else { return }  // Warn only if there is no value at all.
         warnings = [Reasons.warnings.secretWithoutValue(target.key.name)]
     }
 }

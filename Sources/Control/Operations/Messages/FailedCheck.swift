@@ -33,7 +33,7 @@ package struct FailedCheck: Equatable, Sendable {
 
     /// Whether the failure still matters once its member has stopped.
     ///
-    /// A member that is unreachable has come back, unless it is ephemeral and was switched off.
+    /// A `ports` failure means that the member is back, unless it is ephemeral and switched off.
     package func mattersAfterStop(isEphemeral: Bool) -> Bool {
         check == .logs || check == .ports && !isEphemeral
     }

@@ -6,7 +6,9 @@ package import Vocabulary
 
 /// A problem in the list of a master, such as a secret without its value.
 package struct ListedProblem: Equatable, Sendable {
-    /// No member has this name, and a notifier of release 0.4.0 finds no failed check there.
+    /// Stored among the members' failed checks, under a name that no member has.
+    ///
+    /// A notifier of release 0.4.0 finds no failed check in this entry.
     fileprivate static let key = LedgerKind.failedChecks.key("(masters)")
 
     package let kind: Incident.Kind

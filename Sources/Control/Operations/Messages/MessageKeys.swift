@@ -8,7 +8,7 @@ package import Vocabulary
 ///
 /// All keys are local to one store, since a restored backup must not send anything again.
 ///
-/// A space ends a tenant's name, which may have slashes in it.
+/// In a key, a space follows the tenant's name, because the name may contain slashes.
 package enum MessageKeys {
     /// The key that records which node sends messages (the notifier), and which events it has read.
     package static let notifier = LedgerKind.notifier.prefix
@@ -36,7 +36,7 @@ package enum MessageKeys {
     static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
     static func log(of tenant: String) -> String { LedgerKind.messageLog.key(in: tenant) }
 
-    /// The key that sorts before the log lines at `time`, and after all later ones.
+    /// The key that sorts just before the log lines at `time`; the log is ordered newest first.
     static func log(of tenant: String, at time: Instant) -> String {
         log(of: tenant) + (Int64.max - time.unixMilliseconds).ledgerKey
     }

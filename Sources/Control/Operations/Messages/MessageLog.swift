@@ -45,10 +45,12 @@ package struct MessageLog: Sendable {
                 for message in part {
                     let key = MessageKeys.state(message.id)
                     let old = stored[key].map { Message($0, document: .null) }
+                    // Write only a new message, or one that has to start over.
                     guard old?.needsResend(in: message.run) != false else { continue }
                     writes.append(.expect(key, stored[key].map { JSON.bytes($0) }))
                     let additions = MessageKeys.writes(adding: message, keep: keep)
-                    // A message that starts over keeps its line in the log, and its expiry.
+                    // The first two writes are the state and the document. A message that starts
+                    // over keeps its line in the log, and its expiry.
                     writes += additions.prefix(old == nil ? .max : 2)
                     writes.append(MessageKeys.write(posting: message))
                 }

@@ -18,8 +18,7 @@ package struct MessageService: OperationService {
 
     package let editor: Editor
 
-    /// Brings the local replica up to date, and returns the tenant's channels, templates and
-    /// policies.
+    /// Updates the local replica, and returns the tenant's channels, templates and policies.
     package func messageRules(_ caller: Caller) async throws -> MessageRules {
         // They have the addresses of everybody in the tenant.
         try caller.requireWholeTenant()
@@ -112,7 +111,7 @@ package struct MessageService: OperationService {
         language: MessageLanguage?,
         as caller: Caller
     ) async throws -> MessageDocument {
-        _ = try await editor.record(caller.key(.template, name))
+        _ = try await editor.record(caller.key(.template, name))  // This throws if it is missing.
         let incident = try await incident(about: id, caller)
         let rules = try await messageRules(caller)
         let template = rules.template(.string(name), in: caller.tenant, language: language)

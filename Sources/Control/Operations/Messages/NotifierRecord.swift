@@ -148,6 +148,7 @@ package struct NotifierRecord: Sendable {
             )
         }
         let lastSign = max(lastActive ?? since, since)
+        // A notifier of 0.2.0 sets `node` but not `lastActive`, so its stall cannot be detected.
         guard lastActive != nil || node.isEmpty, lastSign.duration(to: now) > Self.stallTimeout
         else { return ofTenants }
         let stall = Reasons.notifier.notifierStalled(Instant(unixSeconds: lastSign.unixSeconds))

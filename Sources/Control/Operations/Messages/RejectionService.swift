@@ -100,7 +100,7 @@ package struct RejectionService: OperationService {
                 counts[group, default: 0] += 1
                 guard counts[group, default: 0] <= limit else { continue }
             }
-            guard let mark = batch.marking(stored[key]) else { continue }
+            guard let mark = batch.marking(stored[key]) else { continue }  // Already counted.
             let former = stored[key].flatMap { RefusedRequests($0) }
             let sum = batch.counts.adding(former).value.with(mark)
             writes += [.expect(key, bytes[key]), .put(key, JSON.bytes(sum))]
@@ -131,7 +131,7 @@ package struct RejectionService: OperationService {
         return log.reports(job.key.name) ? all : all.filter { !$0.isAboutSomeJobs }
     }
 
-    /// Deletes the refusal counts of deleted jobs.
+    /// Deletes the refusal counts of jobs that were deleted, or created anew after the refusal.
     package func pruneRefusals() async throws {
         for refused in try await listedRefusals() {
             // A refused worker may have stopped, so an app's silence does not mean that it is fine.

@@ -19,6 +19,7 @@ extension JobService {
     ) async throws -> RunDiffView {
         var history = VersionsBetween(old: old.revision, new: new.revision)
         let current = try await editor.current(new.name)
+        // Former versions are not needed if both runs used the current one.
         if old.revision != new.revision || current?.revision != new.revision {
             try await editor.formerVersions(of: new.key.job).forEach { history.add($0) }
         }

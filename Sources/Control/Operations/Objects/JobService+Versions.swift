@@ -49,6 +49,7 @@ extension JobService {
         }
         let isClaimed = { (version: Value) in version.text("rev") == run.revision.description }
         if !known.contains(where: isClaimed) {
+            // Versions come oldest first: keep the claimed one, or else the last that has a spec.
             var former: Value?
             try await editor.formerVersions(of: run.key.job).forEach { version in
                 if version["spec"] != nil, former.map(isClaimed) != true { former = version }
@@ -79,7 +80,7 @@ extension JobService {
         of name: String,
         as caller: Caller
     ) async throws -> JobVersionView {
-        let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0
+        let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0  // Exclusive; avoids overflow.
         let found = try await versions(of: name, before: end, limit: 1, as: caller).items.first {
             $0.head.version == Int64(number) && $0.spec != nil
         }

@@ -125,6 +125,7 @@ package struct JobService: OperationService {
             var pause = former?.pause.map(Pause.init(lenient:))
             pause?.since = moment
             let isPauseOver = (pause?.until ?? .endOfTime) <= moment
+            // If the job must be absent but exists, it is built as new, and the store decides.
             var job =
                 if let present, expecting != .absent {
                     Editor.job(present, replacedBy: spec, at: moment)

@@ -6,7 +6,6 @@ internal import LockLease
 package import Manifests
 package import Vocabulary
 
-/// The result of applying manifests.
 package struct AppliedManifests: Equatable, Sendable {
     /// The revision of the job list that includes the changes.
     package let revision: Revision
@@ -38,6 +37,7 @@ package struct ManifestService: OperationService {
     ) async throws -> AppliedManifests {
         try caller.require(.applyManifests)
         guard manifests.count <= Limits.manifestEntries else { throw Problem.noManifests }
+        // A caller that is limited to an app may apply only that app's own jobs.
         for manifest in manifests where caller.app != nil {
             guard Manifest.Subject(of: manifest) == .object(.job) else {
                 try caller.requireWholeTenant()

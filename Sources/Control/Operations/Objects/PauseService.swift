@@ -4,7 +4,6 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Pauses and resumes jobs.
 package struct PauseService: OperationService {
     package let editor: Editor
 
@@ -107,8 +106,7 @@ package struct PauseService: OperationService {
         }
     }
 
-    /// Disables or enables a job for a client that uses another scheduler's API, which Rota
-    /// emulates.
+    /// Disables or enables a job for a client of another scheduler's API, which Rota emulates.
     ///
     /// Disabling is stored as a pause with a reserved reason. Enabling removes only that pause.
     ///
@@ -159,6 +157,7 @@ package struct PauseService: OperationService {
         try caller.require(.resumeJob)
         return editingPause(of: caller.job(name), expectation) { job, moment in
             let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
+            // `rest` also lacks the pauses that have begun, so compare it with the future ones.
             let futureCount = job.plannedPauses.count { $0.since > moment }
             return rest.plannedPauses.count == futureCount ? nil : rest
         }
@@ -216,6 +215,7 @@ package struct PauseService: OperationService {
             let (job, errors) = try Editor.salvage(record)
             guard let changed = try change(job, moment) else { return ObjectUpdate.Plan() }
             let expecting = try expectation.edit(of: record.key, on: record)
+            // A job with errors keeps its stored fields, except for those that a pause changes.
             let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
             let edit = Editor.put(changed, over: record, expecting: expecting)
                 .mappingBody { body ?? $0 }

@@ -33,7 +33,7 @@ package struct ReopeningService: OperationService {
         return try await editor.retryingConflicts(expectation) {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             try expectation.check(record)
-            guard case .change(let id) = intent else { return record }
+            guard case .change(let id) = intent else { return record }  // A dry run ends here.
             let now = clock.now
             try await makeStartsDue(of: record, job.spec, at: now, as: caller)
             try await repairCalendars(of: job, at: now, as: caller)
@@ -66,7 +66,7 @@ package struct ReopeningService: OperationService {
         var unrun = skips.filter { $0.reason != .history }.map {
             TimeRange(after: $0.from, through: $0.through)
         }
-        // An edit moves the cursor beyond the last time that was on the schedule.
+        // An edit moves the cursor past the last scheduled time; nothing has run in between.
         let timeline = try await editor.timeline(of: record, job)
         let last = timeline.timeIgnoringCalendars(atOrBefore: cursor)
         if job.uncertainThrough.isNil(orAtMost: now) {

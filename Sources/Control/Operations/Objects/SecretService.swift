@@ -32,7 +32,7 @@ package struct SecretService: OperationService {
         let head = try await store.identify().head.revision
         let isRestoring = await ifSuccessful {
             try await editor.catchUp(to: head)
-            // Check this first: a restore that ends during the read may add values that it missed.
+            // Check before decrypting, since a restore that ends meanwhile may add values too late.
             return try await editor.restoreProblem() != nil
         }
         guard let isRestoring else { return others }
@@ -76,7 +76,7 @@ extension JobDefinition {
 package struct SecretDecryptor {
     private let replica: Replica
     private let vault: Vault
-    private var known: [ObjectKey: String?] = [:]
+    private var known: [ObjectKey: String?] = [:]  // A stored `nil` means no value is available.
 
     package init(_ replica: Replica, vault: Vault) {
         self.replica = replica

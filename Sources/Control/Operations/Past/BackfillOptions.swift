@@ -28,9 +28,7 @@ package struct BackfillOptions: Equatable, Sendable {
         self.isAgain = isAgain
     }
 
-    /// Reads the options from `request`.
-    ///
-    /// - Throws: If either end of the range is missing.
+    /// Throws if `request` lacks either end of the range.
     package init(_ request: BackfillRequest) throws {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)

@@ -41,8 +41,10 @@ package struct BackfillProgress: Equatable, Sendable {
         }
         let ownSkips = records.skips[record.job] ?? []
         let unmet = Set(ownSkips.filter { $0.reason == .after }.map(\.through))
-        // Later runs may have caused the runs of the first scheduled times to be pruned.
+        // A time without runs is unknown if later runs may have caused its own to be pruned.
+        // If no run is left, that applies to every time, unless the backfill was cancelled.
         let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
+        // A cancelled backfill that is within the retention limit is taken to have lost no runs.
         let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
         items = record.starts.map { start in
             let scheduledTime = start.scheduledTime
@@ -73,6 +75,7 @@ package struct BackfillProgress: Equatable, Sendable {
 
     /// The earliest run that has gone wrong and was not fixed by a later attempt.
     private static func failure(among runs: [RunRecord]) -> RunRecord? {
+        // A later attempt is one of the same shard, or any run with a different shard count.
         runs.sorted { $0.id < $1.id }.first { run in
             !run.state.isSuccessful
                 && !runs.contains { later in

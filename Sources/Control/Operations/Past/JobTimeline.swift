@@ -48,6 +48,7 @@ package struct JobTimeline: Sendable {
             let use = period.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
             let known = named.compactMap { $0 }
+            // Without calendars, or with a missing one (`versions: nil`), a period is one piece.
             let pieces =
                 use.flatMap { use in
                     known.count < named.count
@@ -194,7 +195,7 @@ package struct JobTimeline: Sendable {
         if retroactiveJitterEdits.contains(where: { time <= $0 && $0 < start }) {
             return skip != nil || span(at: time)?.period.isPaused == true
         }
-        // A skip begins at a start time. If this timeline lacks that, it has another delay.
+        // A skip begins at a start time. If this timeline has none there, the delay has changed.
         guard let skip, skip.count > 0, let uncertainThrough, time <= uncertainThrough else {
             return false
         }

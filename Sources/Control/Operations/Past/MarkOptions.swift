@@ -10,8 +10,7 @@ package struct MarkOptions: Equatable, Sendable {
     package var job: String?
     package var why = ""
     package var results: [String: String] = [:]
-    /// Whether to mark even if the chain of dependent jobs has since run for another scheduled
-    /// time.
+    /// Whether to mark even if the dependent jobs have since run for another scheduled time.
     ///
     /// The downstream jobs that the mark starts may then overwrite the data of those runs.
     package var isForced = false

@@ -32,10 +32,11 @@ extension RetryPlanView {
                 let known = steps[before].flatMap { $0.isFinished ? $0.state : nil }
                 return wanted.isMet(by: outcomes[before] ?? known ?? .succeeded)
             }
+            // A directly started job ignores its pause if rerun, first in its chain or standalone.
             let ignoresPause =
                 !isDownstream
                 && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
-            outcomes[name] = .skipped
+            outcomes[name] = .skipped  // This stands if either guard below fails.
             guard isMet || !isDownstream else { continue }
             guard ignoresPause || !job.isPaused(at: now) else {
                 paused.append(name)

@@ -44,9 +44,8 @@ extension Accounts {
     /// The account is found by its subject and keeps its name. A new account whose name is taken
     /// gets a numeric suffix. `source` is recorded under the account's name.
     ///
-    /// A new role is omitted if its tenant is at its user quota or cannot be recreated yet, and
-    /// that tenant's audit log records this. So one tenant's refusal does not block access to the
-    /// others.
+    /// A new role is omitted if its tenant is at its user quota or cannot be recreated yet, so that
+    /// the other tenants stay accessible. That tenant's audit log records the refusal.
     ///
     /// - Returns: `nil` if the user has no role, in which case no account is created.
     /// - Throws: A tenant's refusal, if it leaves the user without any role.
@@ -101,7 +100,7 @@ extension Accounts {
                     throw Problems.people.userNameTaken(name)
                 }
                 state.user = provided.applied(to: state.user ?? blank)
-                return .cluster
+                return .cluster  // The session's `Issuer`: single sign-on is fully trusted.
             }
         }
         do {

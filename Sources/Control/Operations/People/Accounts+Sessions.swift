@@ -8,8 +8,7 @@ extension Accounts {
     /// How many characters of a browser's name are kept.
     private static let browserNameLimit = 200
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
-    /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
-    /// sign-in.
+    /// The lifetime with single sign-on, shorter because provider changes apply only at sign-in.
     static let providerSessionLifetime = Duration.seconds(12 * 3_600)
 
     private static let wrongPassword = Problems.people.passwordWrong()
@@ -33,6 +32,7 @@ extension Accounts {
     /// A mismatch is written to the audit log and thrown.
     private func check(_ password: String, of source: AuditSource) async throws -> String {
         let state = User.isValid(name: source.name) ? try await state(of: .user(source.name)) : nil
+        // Compare even without a stored hash, so that an unknown name takes just as long.
         if await PasswordHasher.shared.matches(password, state?.login.password),
             let hash = state?.login.password
         {
@@ -94,6 +94,7 @@ extension Accounts {
         try await change(account, "session.create", by: source) { state in
             let issuer = try admit(&state)
             let secret = LoginSecret(for: account)
+            // A user has a `subject` if the account is from the single sign-on provider.
             let lifetime =
                 state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
             var session = credential(secret, by: issuer, for: lifetime)

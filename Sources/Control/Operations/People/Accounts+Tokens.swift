@@ -113,7 +113,7 @@ extension Accounts {
             guard let parent = state.login.credential(session) else {
                 throw Problems.people.loginEnded()
             }
-            // A provider's roles are learned only at sign-in.
+            // Single sign-on roles are updated only at sign-in, so those users' tokens end sooner.
             let lifetime =
                 state.user?.subject == nil ? Self.tokenLifetime : Self.providerSessionLifetime
             var token = parent.derived(login.tokenID, from: now(), until: now() + lifetime)
@@ -139,6 +139,7 @@ extension Accounts {
             }
             var token = parent.derived(secret.id, from: now(), until: end)
             (token.browser, token.address) = (request.name.sanitized, source.address)
+            // A token that is created with another token ends with it; a session is no parent.
             token.parent = state.login.tokens.contains(parent) ? parent.id : nil
             token.role = [request.role?.known, parent.role].compactMap(\.self).min()
             try state.login.add(token: token)

@@ -8,7 +8,6 @@ package import Vocabulary
 ///
 /// Every read goes to the store, so ending a session takes effect on all masters at once.
 package struct Accounts: Sendable {
-    /// The current state of one account.
     package struct State: Sendable {
         /// The user, or `nil` for a token or an unknown name.
         ///

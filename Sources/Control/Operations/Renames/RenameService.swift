@@ -104,6 +104,7 @@ package struct RenameService: OperationService {
         in tenant: String
     ) async throws -> [ManifestStep] {
         var stored = try await policies(in: tenant)
+        // A policy that has a step of its own is not adapted, only checked.
         for step in steps where step.subject == .object(.policy) {
             let present = stored.removeValue(forKey: step.name)
             guard let body = step.edit == nil ? present?.body : step.edit?.body else { continue }

@@ -18,6 +18,7 @@ extension BackfillService {
         limit: Int,
         as caller: Caller
     ) async throws -> (found: [BackfillProgress], hasMore: Bool) {
+        // This read throws if there is no such job.
         if let job { _ = try await editor.record(caller.job(job)) }
         let all = try await store.backfills(in: caller.tenant)
         var found: [BackfillProgress] = []
@@ -89,6 +90,7 @@ extension BackfillService {
             records.waiting += try await store.pendingStarts(of: job)
             let filter = RunFilter.matching(job: job, from: from, through: end, limit: limit)
             records.runs += try await store.runs(filter)
+            // A run that has ended since the first read may have left a start for another attempt.
             let later = try await store.pendingStarts(of: job)
             records.waiting += later.filter(\.cause.isFurtherAttempt)
             let skips = try await store.skips(of: job, from: from, through: end, limit: limit)

@@ -6,7 +6,6 @@ package import Vocabulary
 
 /// The result of a backfill request.
 package struct Backfill: Equatable, Sendable {
-    /// The outcome for one scheduled time.
     package struct Item: Equatable, Sendable {
         package let scheduledTime: Instant
         package let verdict: BackfillVerdict

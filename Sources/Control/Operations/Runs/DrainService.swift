@@ -36,6 +36,7 @@ package struct DrainService: OperationService {
         if expectation.requiresExactState {
             let present = try await editor.current(key)
             version = try expectation.edit(of: key, on: present)
+            // A node has no object, and so no version, until its drain setting is first stored.
             if case .version? = version, present == nil {
                 throw Problems.edits.nodeNeverDrained(name)
             }

@@ -99,7 +99,7 @@ package struct RepairService: OperationService {
         let run = try await runs.run(id, of: caller)
         try Self.refuse(ofTimer: run)
         let name = options.job ?? run.name.name
-        _ = try await job(of: run)
+        _ = try await job(of: run)  // Throws if the run's job has been deleted.
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         let graph = try await runs.graph(around: run.name.name, as: caller)
         guard graph.chainRoots[name] == graph.chainRoots[run.name.name] else {
@@ -158,6 +158,7 @@ package struct RepairService: OperationService {
             // Anyone may request an approval again, since downstream jobs wait for the decision.
             let excused = job.spec.task.kind == .approval ? time : nil
             try await runs.requireApprover(before: [record], unlessGivenAt: excused, caller)
+            // With `isAgain`, the caller must also have access to every connected job.
             let graph =
                 isAgain
                 ? try await runs.graph(around: name, as: caller)
@@ -182,8 +183,7 @@ package struct RepairService: OperationService {
         return job
     }
 
-    /// Looks up the queued pending start of `attempt`; a placeholder with id 0 if a node has
-    /// claimed it.
+    /// Looks up the pending start of `attempt`; a placeholder with id 0 if a node has claimed it.
     private func start(
         ofAttempt attempt: Int,
         after run: RunRecord,

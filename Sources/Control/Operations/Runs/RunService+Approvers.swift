@@ -40,8 +40,7 @@ extension RunService {
         }
     }
 
-    /// Throws if retrying a chain from the job `first` would bypass an approval `caller` may not
-    /// give.
+    /// Throws if retrying the chain from `first` would bypass an approval `caller` may not give.
     ///
     /// Anyone may request a refused approval again if all earlier approvals were given, because the
     /// downstream jobs still wait for the decision.
@@ -62,6 +61,7 @@ extension RunService {
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
         for name in [first] + graph.followersInChain(of: first) {
+            // Only jobs that start at once matter; for a job without a step, the plan decides.
             guard let spec = graph.members[name]?.job.spec,
                 steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
             else { continue }
@@ -101,6 +101,7 @@ extension RunService {
                 pending.insert(name)
             }
         }
+        // A step whose attempt is 0 has had no run, so there is nothing to repeat.
         for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0
         {
             repeated.append(try await editor.record(caller.job(follower)))

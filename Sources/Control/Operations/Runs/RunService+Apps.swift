@@ -48,7 +48,7 @@ extension RunService {
         guard let scope = AppScope(caller) else { return }
         for name in spec.flow.after.keys {
             if scope.owns(name, try await editor.current(caller.job(name))?.jobSpec) { continue }
-            // An approval is the more specific reason.
+            // If the start would skip an approval, throw that more specific error instead.
             try await requireApprover(before: [record], caller)
             throw Problems.starts.codeSkipsForeignJob(record.key.name)
         }
@@ -84,6 +84,7 @@ extension RunService {
             let record = try await editor.record(caller.job(name), orRenamedBy: app)
             if record.salvagedJob?.spec.task.app == app { return record }
         } catch  where error.problem.kind == .notFound {}
+        // A missing job and another app's job get the same error.
         throw Problems.timers.timersOutsideApp(app, name)
     }
 }

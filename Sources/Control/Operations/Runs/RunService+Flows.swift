@@ -72,6 +72,7 @@ extension RunService {
         let order = FlowOrder.forceClose(run.key.job, id, state, reason: decision)
         _ = try await submit(order, approving ? "run.approve" : "run.refuse", run, caller)
         let ended = try await self.run(id, of: caller)
+        // Any other reason means that the run had ended before this answer arrived.
         guard ended.ending.reason == decision else {
             throw Problems.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
@@ -163,7 +164,7 @@ extension RunService {
             throw Problems.starts.timeOvertaken(scheduledTime, name)
         case nil: break
         }
-        if !writes.isEmpty { await fleet.announceStarts() }
+        if !writes.isEmpty { await fleet.announceStarts() }  // A dry run has no writes.
         return outcome
     }
 }

@@ -28,6 +28,7 @@ extension RunService {
         while let successor = run.values.pod?.successor {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
+        // The rest abandons an unreachable Pod, if its first kill was long enough ago.
         guard run.outlivesNode, let order = run.kill,
             order.requestedAt.duration(to: requestTime) >= Self.podAbandonTimeout
         else { return run }

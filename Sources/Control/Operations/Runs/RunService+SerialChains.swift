@@ -29,6 +29,7 @@ extension RunService {
             let next = try await submit(.dryRun(order), of: name).jobs.first
         else { return }
         let spec = try await editor.job(next, tenant: caller.tenant).job.spec
+        // The retry resumes midway if it would begin with a downstream job or a sharded one.
         guard spec.isFollower || spec.flow.shards != nil else { return }
         throw Problems.starts.timeOvertaken(later, next)
     }
@@ -52,6 +53,7 @@ extension RunService {
         let runs = try await store.runs(.matching(job: first.uid))
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
         if let lost = try await lostTime(after: last) { return lost }
+        // If the progress is stored, the store decides; otherwise the latest run does.
         return steps[head] != nil || last.key.scheduledTime == scheduledTime
             ? nil : last.key.scheduledTime
     }

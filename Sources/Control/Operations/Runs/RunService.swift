@@ -173,6 +173,7 @@ package struct RunService: OperationService {
         _ caller: Caller
     ) async throws -> [PendingStart] {
         var cancelled: [PendingStart] = []
+        // Members before 0.5.0 cannot read who cancelled a time, so it is omitted for them.
         let author = fleet.lacking(.cancelledTimes).isEmpty ? caller.name : nil
         for pendingStart in pendingStarts {
             let diff = ["instant: \(pendingStart.key.scheduledTime)"]

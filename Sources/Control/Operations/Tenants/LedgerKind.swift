@@ -2,7 +2,8 @@
 ///
 /// Tenant removal deletes the kinds in declaration order: entries that cause others come before
 /// them, and entries needed to find others come after them. A test rejects any key in the sources
-/// that is not listed here. Keys that the store itself writes are listed too.
+/// that is not listed here. Keys that the store itself writes are listed too. Backups omit the
+/// keys under `local/`.
 package enum LedgerKind: String, CaseIterable, Sendable {
     case incident = "local/incident/"
     case silence = "local/silence/"

@@ -15,8 +15,7 @@ package final class NewTenants: Sendable {
 
     package init(_ rule: Rule) { self.rule = rule }
 
-    /// The sorted names of the tenants, which now exist unless the operation failed or was a dry
-    /// run.
+    /// The sorted names of the tenants, which exist unless the operation failed or was a dry run.
     package var names: [String] { created.withLock { $0.sorted() } }
 
     /// Runs `work` and records the tenants that it creates.

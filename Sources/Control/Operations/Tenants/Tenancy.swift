@@ -37,7 +37,7 @@ package struct Tenancy: Sendable {
     /// - Complexity: One read of the store, except for a tenant's first addition.
     package func admit(to names: Set<String>) async throws -> [LedgerWrite] {
         guard !names.isEmpty else { return [] }
-        let guardKey = LedgerKind.removalTurn.prefix
+        let guardKey = LedgerKind.removalTurn.prefix  // It changes when any tenant is removed.
         let keys = names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
         let found = try await ledger.values([guardKey] + keys)
         var writes = [LedgerWrite.expect(guardKey, found[guardKey].map { JSON.bytes($0) })]
@@ -45,6 +45,7 @@ package struct Tenancy: Sendable {
             let addition = LedgerKind.addition.key(name)
             if found[addition] == nil { try await announce([name]) }
             try await finishRemoval(of: name, stored: found[LedgerKind.removal.key(name)])
+            // A new random value makes a removal that has read the old one conflict.
             writes.append(.put(addition, JSON.bytes(Value.string(RequestID.random.text))))
         }
         return writes
@@ -156,7 +157,7 @@ extension [ObjectEdit] {
     /// The tenants in which these edits may create an object.
     package var growingTenants: Set<String> {
         reduce(into: []) { tenants, edit in
-            if case .version = edit.expecting { return }
+            if case .version = edit.expecting { return }  // The object exists already.
             let tenant = edit.body.flatMap { ObjectKind.tenant(of: edit.key, body: $0) }
             if let tenant { tenants.insert(tenant) }
         }

@@ -6,7 +6,7 @@ extension Problems {
     package static let tenants = TenantProblems()
 }
 
-/// The errors of requests about tenants and their limits.
+/// The errors of requests about tenants and their limits, in the notation of ``Wording``.
 package final class TenantProblems: Catalogue {
     package let releaseLacksQuota = ProblemType<[NodeName], String>(
         "release-lacks-quota",

@@ -15,12 +15,11 @@ extension TenantService {
     package func removeTenant(as caller: Caller) async throws {
         guard caller.tenant != Tenancy.standard else {
             try caller.require(.governTenants)
-            _ = try await ownedObjects(ofIdleTenant: caller.tenant)
+            _ = try await ownedObjects(ofIdleTenant: caller.tenant)  // Throws unless it is idle.
             return try await changeTenant(as: caller) { _ in try TenantSpec([:]) }
         }
         try await beginRemovingTenant(as: caller)
-        // The tenant is gone. If cleanup fails, maintenance or the next use of the name finishes
-        // it.
+        // The tenant is gone; maintenance or the next use of its name finishes a failed cleanup.
         await bestEffort { try await editor.tenancy.finishRemoval(of: caller.tenant) }
     }
 
@@ -30,6 +29,7 @@ extension TenantService {
         let name = caller.tenant
         try await Ledger.retrying {
             let guards = try await editor.tenancy.writes(removing: name)
+            // An earlier removal has made this commit already, and only its cleanup remains.
             if try await editor.tenancy.removal(of: name)?.isFinished == false { return }
             if try await !editor.tenancy.exists(name), try await !editor.tenancy.hasTombstones(name)
             {

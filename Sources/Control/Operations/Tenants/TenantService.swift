@@ -57,6 +57,7 @@ package struct TenantService: OperationService {
         try await Ledger.retrying {
             let stored = try await ledger.tenant(caller.tenant)
             let new = try change(stored.spec)
+            // A tenant without stored settings is written even if `new` equals the defaults.
             guard new != (stored.exists ? stored.spec : nil) else { return }
             let writes = try writes(replacing: stored, by: new, as: caller)
             try await ledger.post(writes + editor.tenancy.admit(to: [caller.tenant]))
@@ -65,8 +66,7 @@ package struct TenantService: OperationService {
 
     /// The writes that give a tenant `new` settings, with their entry in the audit log.
     ///
-    /// - Throws: For quotas, if the caller is not a cluster admin or a member would not enforce
-    ///   them.
+    /// - Throws: For quotas, unless the caller is a cluster admin and all members enforce them.
     func writes(
         replacing stored: StoredTenant,
         by new: TenantSpec,

@@ -23,8 +23,7 @@ struct TenantSweep {
     private var removalKey: String { LedgerKind.removal.key(tenant) }
 
     func run() async throws {
-        // Aggregate now, or the totals of the tenant's last runs would be written after the
-        // sweep.
+        // Aggregate now, or the totals of the tenant's last runs would be written after the sweep.
         try await store.addUpRuns()
         let jobs = try await store.objects(of: .job, in: tenant, where: \.isDeleted).map(\.uid.text)
         do {
@@ -86,7 +85,7 @@ struct TenantSweep {
         while let first = try await ledger.entries(in: range, limit: 1).first {
             let day = String(first.key.dropFirst(kind.prefix.count).prefix { $0 != "/" })
             days.append(day)
-            range.after = LedgerRange(under: kind.key(day)).before
+            range.after = LedgerRange(under: kind.key(day)).before  // Skips the rest of the day.
         }
         return days
     }

@@ -85,6 +85,7 @@ package struct UserService: OperationService {
         tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
     ) async throws -> ChangedUser {
+        // Lists the tokens that `user` could no longer create, and revokes them if asked to.
         func tokens(beyond user: User) async throws -> [ObjectRecord] {
             try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
                 user.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
@@ -161,8 +162,7 @@ package struct UserService: OperationService {
     ) async throws -> [ObjectRecord] {
         var revoked: [ObjectRecord] = []
         if tokenPolicy == .revoked {
-            // Revoke first, so that the request can be repeated if this master dies between the
-            // steps.
+            // Revoke first, so that the request can be repeated if this master dies in between.
             try caller.require(.manageUsers)
             let user = try await accounts.state(of: .user(name)).user.flatMap {
                 caller.canSee($0) ? $0 : nil

@@ -21,7 +21,7 @@ final class FormerNameCache: Sendable {
     func presentKey(of key: ObjectKey, _ editor: Editor) async throws -> ObjectKey {
         let replica = editor.replica
         guard try await replica.record(key) == nil else { return key }
-        // An invented tenant gets neither a read nor an entry.
+        // A tenant without jobs, which any caller can name, causes no store read or cache entry.
         let any = try await replica.page(of: .job, in: key.tenant, after: nil, limit: 1)
         guard !any.isEmpty else { return key }
         let revision = await replica.position().revision

@@ -184,6 +184,7 @@ package struct HookDelivery: Sendable {
                 guard let parameter = spec.flow.parameters[name],
                     let advice = parameter.advice(on: value)
                 else { continue }
+                // If a multi-line parameter would accept the value, the error says that.
                 let wider = modified(parameter) { if $0.kind == .text { $0.kind = .multiline } }
                 let reason =
                     wider.advice(on: value) == nil

@@ -89,6 +89,7 @@ package actor HookRecorder {
 
     private func sendBatch(of job: UID) async throws {
         guard let queue = queues[job], let batch = queue.pending.sent else { return }
+        // More than one attempt indicates a conflict with another writer of this part.
         if try await save(batch, of: job, in: queue.part) > 1 {
             part = .random(in: 0..<Self.partCount)
         }
@@ -126,7 +127,6 @@ package actor HookRecorder {
         }
     }
 
-    /// Reads the log of `job`.
     package nonisolated func log(of job: UID) async throws -> HookLog {
         var log = HookLog()
         for part in try await ledger.values(under: LedgerKind.deliveryCounts.key("\(job)/")) {

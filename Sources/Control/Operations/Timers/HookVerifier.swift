@@ -96,6 +96,7 @@ struct HookVerifier: Sendable {
     private func isRecent(at now: Instant) -> Bool {
         guard let time else { return true }
         guard let seconds = Int64(time) else { return false }
+        // The times are whole seconds, so subtract one to keep the true difference in bounds.
         let slack = Self.tolerance.milliseconds / 1_000 - 1
         return (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
     }

@@ -80,7 +80,7 @@ package struct PayloadForms: OperationService {
             let key = Self.key(of: former?.uid ?? edit.uid)
             let old = former?.jobSpec.flatMap { $0.timers == nil ? nil : $0 }
             guard let new = edit.job?.spec, new.timers != nil else {
-                return old == nil ? nil : .remove(key)
+                return old == nil ? nil : .remove(key)  // A job without timers needs no entry.
             }
             // Nobody would read the warning about a job that an application's code changes.
             if let old, caller.role == .worker || new == old { return nil }

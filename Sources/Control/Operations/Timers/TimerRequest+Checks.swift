@@ -99,7 +99,7 @@ extension TimerItem {
         // A repeated request has the same token, and so gets the same key.
         let chosen = operation.known == .set ? String(requestToken, radix: 36) : ""
         let key = try TimerKey(given: key ?? chosen)
-        var unused = request
+        var unused = request  // Each operation clears the fields that it uses; none may remain.
         var change: TimerChange
         // Different operations need different tokens, even with the same idempotency key and body.
         switch operation.known ?? .set {

@@ -72,6 +72,7 @@ extension TimerService {
         case .ignored(let reason):
             await deliveries.record(.ignored, of: progress.job, reason)
             (view.result, view.reason) = (OpenEnum(.ignored), reason.text)
+        // A timer with another token was set by an earlier request, so this one is a repetition.
         case _ where timer?.requestToken != delivery.requestToken:
             let isCancelled = timer?.state == .cancelled && timer?.refusal?.successor == nil
             let reason = isCancelled ? Problems.timers.deliveryCancelled() : nil
@@ -234,9 +235,9 @@ extension TimerService {
             responses[$0].result == .refused && responses[$0].timer?.refusal?.successor == nil
         }
         for indices in refused.slices(ofAtMost: Self.resolutionsPerCommit) {
-            // The store writes the audit entry only with a change.
+            // The audit entry is written only with a change, so it is sent until there was one.
             let unposted = responses.contains { $0.result == .retried } ? [] : writes
-            // Responses have no bodies.
+            // Read the timers again, because those in responses lack the request's body.
             var kept: [TimerRecord?] = []
             for found in indices.compactMap({ responses[$0].timer }) {
                 let timer = try await store.timer(found.id)

@@ -53,7 +53,7 @@ extension TimerService {
         as caller: Caller
     ) async -> [Int: OutboxRow.Result] {
         var results: [Int: OutboxRow.Result] = [:]
-        var sent: [Int]?
+        var sent: [Int]?  // The indices of the rows that were passed on to the store.
         do {
             let responses = try await changeTimers(of: caller.job(job), as: caller) {
                 spec,
@@ -62,7 +62,7 @@ extension TimerService {
                 context.payloadForm = try await timerBatcher.payloadForm(of: record)
                 let old = try await resultsOfOldRows(indices, of: rows, for: record, in: context)
                 let (changes, refusals) = Self.changes(for: indices, of: rows, old, in: context)
-                // After an edit of the job, the responses so far must still fit the same rows.
+                // This closure runs again if the job is edited, and must then send the same rows.
                 let accepted = changes.map(\.index)
                 guard sent.isNil(or: accepted) else {
                     throw Problems.timers.timerJobChanging(job)
@@ -74,7 +74,7 @@ extension TimerService {
                 results[index] = OutboxRow.Result(response, of: caller.job(job))
             }
         } catch {
-            // The usual message speaks of a token.
+            // The usual message for another app's job mentions a token, which an outbox lacks.
             let isForeign = error.problem.reason.code == Problems.timers.timersOutsideApp.code
             let problem =
                 isForeign ? Problems.timers.outboxOutsideApp(caller.app ?? "", job) : error.problem
@@ -88,7 +88,7 @@ extension TimerService {
 
     /// Decides the rows that were first sent so long ago that their timers may be forgotten.
     ///
-    /// Such a row is not sent again, since that could run its timer twice.
+    /// These, and rows whose `sent` is unreadable, are not sent again: a timer could run twice.
     private func resultsOfOldRows(
         _ indices: [Int],
         of rows: [OutboxRow],
@@ -119,7 +119,7 @@ extension TimerService {
     ) -> (changes: [(index: Int, change: TimerChange)], refusals: [Int: OutboxRow.Result]) {
         var changes: [(index: Int, change: TimerChange)] = []
         var refusals: [Int: OutboxRow.Result] = [:]
-        var room: [TimerKey: Int] = [:]
+        var room: [TimerKey: Int] = [:]  // How many more rows each key may have; 0 after a refusal.
         for index in indices {
             let key = rows[index].key
             guard room[key] != 0 else { continue }
@@ -182,7 +182,7 @@ extension OutboxRow {
     /// Reads RFC 3339, and what a database makes of a time, as in `2026-12-01 06:00:00+01`.
     private static func time(_ text: String) -> Instant? {
         let text = text.replacing(" ", with: "T", maxReplacements: 1)
-        return Instant(iso8601: text) ?? Instant(iso8601: text + ":00")
+        return Instant(iso8601: text) ?? Instant(iso8601: text + ":00")  // Completes `+01`.
     }
 
     private func optional<Content>(

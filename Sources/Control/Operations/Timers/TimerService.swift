@@ -21,8 +21,7 @@ package struct TimerService: OperationService {
     /// that are older than the caller's `builds`.
     ///
     /// - Returns: One result for each item.
-    /// - Throws: If the job does not exist or takes no timers; a validation error below
-    ///   `#/items/N`.
+    /// - Throws: If the job does not exist or takes no timers; a field error below `#/items/N`.
     /// - Complexity: One commit, which other callers share.
     package func changeTimers(
         of name: String,
@@ -114,6 +113,7 @@ package struct TimerService: OperationService {
         let limit = job.spec.timers?.groupLimit ?? TimerPage.countLimit
         let first = try await store.timers(.group(group, limit: limit + 1))
         let ahead = first.prefix { $0.id != timer.id }
+        // With `limit` timers ahead, it waits for a place; otherwise only for a waiting timer.
         return ahead.count >= limit ? ahead.first : ahead.first { $0.state == .waiting }
     }
 
@@ -153,6 +153,7 @@ package struct TimerService: OperationService {
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
                 let all = try await changes(spec, record)
+                // An earlier attempt may have committed some changes before the job was edited.
                 wanted = Array(all.dropFirst(responses.count))
                 guard try await editor.restoreProblem() == nil else {
                     throw Problems.timers.timersBeingRestored()

@@ -16,8 +16,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
     static let interruptionLimit = 50
     /// The maximum number of job name patterns in a window.
     static let nameLimit = 50
-    /// The maximum length in days; a backfill needs skip records, which the store keeps for 30
-    /// days.
+    /// The maximum length in days; a backfill needs skip records, which are kept for 30 days.
     static let dayLimit = 28
 
     package var id = ""
@@ -65,7 +64,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
 
     /// The number of starts that the window skips and no other pause does, unless `evenIfPaused`.
     func countStarts(in timeline: JobTimeline, evenIfPaused: Bool = false) -> Int {
-        let tick = Duration.milliseconds(1)
+        let tick = Duration.milliseconds(1)  // A part is `(after, through]`, unlike `span`.
         return timeline.spans.reduce(0) { sum, part in
             let start = max(span.lowerBound, part.after + tick)
             let end = part.through < plan.until ? part.through + tick : plan.until
@@ -74,7 +73,6 @@ package struct MaintenanceWindow: Equatable, Sendable {
         }
     }
 
-    /// The window's API representation.
     package func view(at now: Instant) -> WindowView {
         var view = WindowView()
         view.id = id

@@ -15,10 +15,10 @@ struct PauseHistory {
 
     /// Adds the pauses in the job's next version, as ``EditTrail/version(of:)`` writes it.
     mutating func add(_ version: Value) {
-        let tick = Duration.milliseconds(1)
+        let tick = Duration.milliseconds(1)  // A pause is `(since, until]`, unlike a `Range`.
         let head = ObjectHead(lenient: version)
         let start = head.updated
-        if head.version > lastNumber + 1 { completeSince = start }
+        if head.version > lastNumber + 1 { completeSince = start }  // Versions are missing.
         lastNumber = head.version
         for index in periods.indices { periods[index].until = min(periods[index].until, start) }
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
@@ -58,15 +58,13 @@ struct PauseHistory {
 }
 
 extension JobTimeline {
-    /// The backfill for the scheduled times that pauses skipped in `span`, or `nil` if there are
-    /// none.
+    /// The backfill for the scheduled times that pauses skipped in `span`; `nil` if there are none.
     func backfill(ofPausedIn span: Range<Instant>) -> BackfillOptions? {
         let limit = BackfillOptions.maximumLimit
         let due = scheduledTimes(from: span.lowerBound, through: span.upperBound, limit: limit + 1)
         let taken = due.filter { span.contains($0) && self.span(at: $0)?.period.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
-        // If truncated, cover the whole span, so that the backfill reports that it omits some
-        // times.
+        // If truncated, cover the whole span, so that the backfill reports omitted times.
         let isTruncated = due.count > limit && due.last == last
         let end = isTruncated ? span.upperBound - .milliseconds(1) : last
         return BackfillOptions(from: first, to: end, limit: limit)

@@ -26,7 +26,7 @@ extension WindowService {
             do {
                 let key = LedgerKind.window.key(entry.name)
                 try await ledger.replace(key, entry.value, by: rest?.encoded)
-            } catch  where error.problem == .concurrentChange {}
+            } catch  where error.problem == .concurrentChange {}  // The next pass rereads it.
         }
     }
 
@@ -55,7 +55,7 @@ extension WindowService {
         [Problems.starts.chainBusy.code, Problems.starts.stepInProgress.code].contains(failure.code)
     }
 
-    /// What holds up `job` after this `failure`; a busy chain does not show that lost data is back.
+    /// The `failure` to record for `job`; a busy chain does not replace a known loss of its data.
     private static func obstacle(
         _ failure: Reason,
         of job: String,
@@ -218,6 +218,7 @@ private struct JobCatchUp: OperationService {
         let timeline = try await editor.timeline(of: record, job)
         let history = try await windows.history(of: record, in: window)
         let owed = history.spans(owedBy: window).compactMap(timeline.backfill)
+        // Paused times for which the history is missing are reported, but never backfilled.
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
         guard !job.isPing, !owed.isEmpty || unexplained != nil else { return true }
         try await requireUnpaused()

@@ -46,11 +46,9 @@ package struct WindowService: OperationService {
         return part.plan.jobs.isEmpty ? nil : part
     }
 
-    /// Plans a window's pauses and silences in one commit; a repeated request returns the same
-    /// window.
+    /// Plans a window's pauses and silences in one commit; a repeat returns the same window.
     ///
-    /// - Throws: If the request is invalid, a name matches no job, or the jobs do not fit in one
-    ///   commit.
+    /// - Throws: If the request is invalid, a name matches no job, or the jobs exceed one commit.
     /// - Complexity: O(jobs of the tenant).
     package func add(
         _ request: WindowRequest,
@@ -95,6 +93,7 @@ package struct WindowService: OperationService {
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
             throw Problem.noSuch("window", id.shownAsID)
         }
+        // A window that has already ended only awaits its catch-up, so it is left as it is.
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
         for names in try await jobNames(of: window).slices(ofAtMost: Self.releasesPerCommit) {
             try await release(names, from: window, as: caller)
@@ -177,6 +176,7 @@ package struct WindowService: OperationService {
         let jobs = try await editor.candidates(for: [selector], in: window.tenant)
         let names = Set(jobs.filter(selector.matches).map(\.name))
         let idle = selector.idleTerms(among: jobs).first?.description
+        // Refuse a term that matches no job, and terms that together match none.
         if let text = idle ?? (names.isEmpty ? window.plan.jobs.joined(separator: " ") : nil) {
             throw Problems.windows.nameUnmatched(text.truncated(to: 200).sanitized)
         }

@@ -165,7 +165,7 @@ struct DkronRequest {
     /// Imports each job independently and returns a JSON list inside a string, as Dkron does.
     private func restore() async throws -> HTTPResponse {
         try caller.require(.editJob)
-        let fields = call.request.formFields
+        let fields = call.request.formFields  // The query's fields come before the body's.
         call.tracker.markUsed(["file"])
         call.tracker.markIgnored(
             fields.dropFirst(call.request.query.count).map(\.name).filter { $0 != "file" }
@@ -178,6 +178,7 @@ struct DkronRequest {
         let order = jobs.parentsFirst
         var lines: [String] = []
 
+        // `order` omits jobs whose parents form a cycle; those are tried last.
         for index in order + Set(jobs.indices).subtracting(order).sorted() {
             do {
                 let leftOut = try await save(documents[index].withLowercaseNames).leftOut
@@ -211,6 +212,7 @@ struct DkronRequest {
         }
         let all = matching.filter { view in
             let status = view["status"] == "" ? "untriggered" : view.text("status")
+            // A filter that is absent or empty matches every job.
             return [nil, "", status].contains(wantedStatus)
                 && [nil, "", view["disabled"]?.scalar].contains(disabled)
         }.sorted { $0.text("name") < $1.text("name") }

@@ -90,6 +90,7 @@ extension DkronRequest {
         return views
     }
 
+    /// Renders a run; its `id` and `group` have times in Unix nanoseconds.
     static func view(_ run: RunRecord, output: String = "") -> Value {
         [
             "id": .string("\(run.claimedAt.unixMilliseconds)000000-\(run.node)"),

@@ -42,7 +42,7 @@ struct XXLJobEndpoint: Endpoint {
         case ("POST", ["callback"]): try await handleCallbacks(try call.document(), caller)
         default: throw call.unknownCall
         }
-        let body = try call.document()
+        let body = try call.document()  // Read again to record which fields were ignored.
         for item in body.array ?? body["callbackList"]?.array ?? [body] {
             call.tracker.markIgnored(item.fields(besides: Self.protocolFields))
         }
@@ -53,13 +53,11 @@ struct XXLJobEndpoint: Endpoint {
         .json(["code": 500, "msg": .string(problem.sentence)])
     }
 
-    /// A success response, with the result in both `content` (up to 3.2) and `data` (later
-    /// versions).
+    /// A success response, with the result in both `content` (up to 3.2) and `data` (since then).
     static func reply(_ content: Value = .null) -> HTTPResponse {
         .json(["code": 200, "msg": .null, "content": content, "data": content])
     }
 
-    /// Throws unless `address` is a valid executor address.
     static func check(_ address: String, in field: String) throws {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= textBytes,
@@ -92,8 +90,7 @@ struct XXLJobEndpoint: Endpoint {
         try await member.registry.register(address, token: token, of: app, as: caller)
     }
 
-    /// Forwards each result to its run's node; one for a run whose end is already known is
-    /// accepted and dropped.
+    /// Forwards each result to its run's node, or drops it without error if the end is known.
     private func handleCallbacks(_ body: Value, _ caller: Caller) async throws {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Problems.compat.callbacksMalformed()
@@ -113,7 +110,7 @@ struct XXLJobEndpoint: Endpoint {
         if let unreached { throw Problems.compat.callbackNodeUnreachable("\(unreached)") }
     }
 
-    /// The runs whose ends are not known yet, by log id.
+    /// The open runs by log id, plus the lost ones with an unconfirmed end if `ids` has others.
     private func runs(among ids: Set<Int64>, _ caller: Caller) async throws -> [Int64: RunRecord] {
         var runs = try await member.openRuns(in: caller.tenant)
         if !ids.isSubset(of: runs.map { ExecutorTask.logID(of: $0.id) }) {

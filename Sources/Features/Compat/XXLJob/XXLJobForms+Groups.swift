@@ -33,13 +33,14 @@ extension XXLJobForms {
         switch call.path[1] {
         case "pageList":
             let found = rows.filter {
+                // `app` is the form's name in normalized form, so if it is equal, the name matches.
                 matchesText($0.view, $0.app == app ? ["title"] : ["appname", "title"])
             }
             return page(found.map(\.view), filters: ["appname", "title"])
         case "loadById": return reply(try named(form.text("id")).view, reading: ["id"])
         case "save", "insert":
             try await saveGroup(of: app)
-            _ = try await groups()
+            _ = try await groups()  // This assigns the new group its number.
         case "update":
             guard try named(form.text("id")).app == app else {
                 throw Problem.field("appname", Problems.compat.groupRenamed())

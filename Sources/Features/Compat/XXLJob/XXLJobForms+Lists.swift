@@ -80,7 +80,7 @@ extension XXLJobForms {
         return page(rows, filters: ["jobGroup", "jobId", "logStatus", "filterTime"])
     }
 
-    /// The next five times of a schedule, in the tenant's time zone.
+    /// The next five times of a schedule in the tenant's zone, read by way of a placeholder job.
     func nextTimes() async throws -> HTTPResponse {
         var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
         job.check(zones)
@@ -130,11 +130,12 @@ extension XXLJobForms {
 
     private func tenantZone() async throws -> String {
         let tenant = try await member.operations.editor.tenant(caller.tenant)
+        // The tenant's defaults, applied to a placeholder job, give the zone.
         let spec = tenant.completing(["schedule": "@daily"], replacing: nil)
         return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
     }
 
-    /// Parses `filterTime`, which is two times in the tenant's zone, or empty for no limits.
+    /// Parses `filterTime`, if any: two times in the tenant's zone, each read as an `@at` schedule.
     private func span(_ text: String) async throws -> (from: Instant?, through: Instant?) {
         guard !text.isEmpty else { return (nil, nil) }
         let zone = try await tenantZone()
@@ -146,6 +147,6 @@ extension XXLJobForms {
         guard ends.count == 2 else {
             throw Problem.field("filterTime", Problems.compat.filterTimeInvalid())
         }
-        return (ends[0], ends[1] + .milliseconds(999))
+        return (ends[0], ends[1] + .milliseconds(999))  // The last second is included.
     }
 }

@@ -31,7 +31,7 @@ struct XXLJobForms: Sendable {
         }
         var signed = call
         if ["login", "auth/doLogin"].contains(path) {
-            // Log in with the token in the URL, or else treat the password as a token.
+            // Use the token in the URL, with a dummy cookie, or else treat the password as a token.
             signed.key = call.key ?? form.text("password")
             _ = try await member.reader(of: signed)
             return reply(

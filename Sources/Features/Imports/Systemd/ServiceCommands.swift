@@ -20,7 +20,7 @@ struct ServiceCommands {
 
     private struct Command {
         let step: String
-        /// The prefix characters before the program.
+        /// The prefixes: `-` ignores failure, `@` sets argv[0], `:` keeps `$`, `+`/`!` run as root.
         let flags: Substring
         let argv: [String]
     }
@@ -133,7 +133,7 @@ struct ServiceCommands {
             let how = "the program is now looked up in the job's PATH; write its absolute path"
             draft.markChanged(path, .variables, how)
         }
-        // `!!` is for kernels without ambient capabilities.
+        // One `+` or `!` means root; `!!` does so only on kernels without ambient capabilities.
         let isPrivileged = own.contains { $0.flags.count { "+!".contains($0) } == 1 }
         if isPrivileged, draft.job.spec["shell"]?["user"] != "root" {
             let how = "a command with + or ! ran as root, and now runs as the job's user"
@@ -153,6 +153,7 @@ struct ServiceCommands {
             return "{ \(call); case $? in \(codes)) ;; 255) exit 255 ;; "
                 + "*) exit \(Self.skipCode) ;; esac; }"
         }
+        // For a single command, `shell.success` already lists the codes that count as success.
         guard command.step == "ExecStart", commands.count > 1, !successCodes.isEmpty else {
             return call
         }
@@ -175,8 +176,7 @@ struct ServiceCommands {
             + command.argv.dropFirst().map { command.flags.contains(":") ? literal($0) : $0 }
     }
 
-    /// The command as shell words, or `nil` if a shell would expand variables differently from
-    /// systemd.
+    /// The command as shell words, or `nil` if a shell would not expand variables as systemd does.
     private func plainWords(of command: Command) -> [String]? {
         let argv = Self.arguments(of: command).map(Self.plainWord)
         return files.isEmpty && !argv.contains(nil) ? argv.compactMap(\.self) : nil
@@ -186,6 +186,7 @@ struct ServiceCommands {
     private static func plainWord(_ text: String) -> String? {
         // Work on scalars: to systemd, a combining accent does not change the preceding character.
         var rest = text.unicodeScalars.map(Character.init)[...]
+        // A word of the form `$NAME` is split into arguments, by rules that a shell lacks.
         guard rest.first != "$" || rest.starts(with: "${") || rest.starts(with: "$$") else {
             return nil
         }

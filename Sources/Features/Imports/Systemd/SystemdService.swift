@@ -58,7 +58,7 @@ enum SystemdService {
             return text.hasPrefix("-") ? "/" : .string(text)
         }
         draft.map(section + "UMask", as: "shell.umask") {
-            .string(String(("00" + ($0.scalar ?? "")).suffix(3)))
+            .string(String(("00" + ($0.scalar ?? "")).suffix(3)))  // The mask gets three digits.
         }
         draft.map(section + "Nice", as: "shell.nice") { .of(try $0.wholeNumber(in: -20...19)) }
         draft.map(section + "Environment", as: "shell.environment") { lines in
@@ -92,6 +92,7 @@ enum SystemdService {
         }
         if type == "forking" { draft.map(section + "Type", as: "shell.leftovers") { _ in "wait" } }
         let limits = ["TimeoutStartSec", "TimeoutSec", "RuntimeMaxSec"].map { section + $0 }
+        // All count as ignored at first; `map` overrides that below for the ones that apply.
         draft.ignore(limits, "this timeout does not limit this service under systemd either")
         let graces = ["TimeoutStopSec", "TimeoutSec"].map { section + $0 }
         if let path = graces.first(where: { draft[$0] != nil }) {

@@ -33,6 +33,7 @@ enum SystemdTime {
         var date = written.split { $0 == "-" || $0 == "~" }
         if time.count == 2 { time.append("0") }
         if date.count == 2 { date.insert("*", at: 0) }
+        // A zone alone is not an event, and `~` counts days from the end of the month.
         guard words.isEmpty, time.count == 3, date.count == 3, zone != event,
             let day = written.contains("~") ? lastDays(date[2]) : field(date[2])
         else { throw malformed }
@@ -41,7 +42,7 @@ enum SystemdTime {
         }
         let fields = [time[2], time[1], time[0], date[1], wholeYears(date[0])].compactMap(field)
         guard fields.count == 5 else { throw malformed }
-        let requireBoth = day != "*" && days != "*" ? "+" : ""
+        let requireBoth = day != "*" && days != "*" ? "+" : ""  // Both kinds of day must match.
         let (second, year) = (fields[0], fields[4])
         var all = [fields[1], fields[2], day, fields[3], requireBoth + days]
         if second != "0" || year != "*" { all.insert(second, at: 0) }
@@ -90,6 +91,7 @@ enum SystemdTime {
             guard let last = ends.max(), ends.allSatisfy((1...28).contains),
                 let step = parts.count == 2 ? Int(parts[1]) : 1, step > 0
             else { return nil }
+            // Days count back from 1, the last; a single number with a step runs down to 1.
             let first = parts.count == 2 && ends.count == 1 ? 1 : ends.min() ?? last
             // The steps of a range are counted from its smaller number.
             let start = ends.count == 1 ? last : last - (last - first) % step

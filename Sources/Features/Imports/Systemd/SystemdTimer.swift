@@ -99,7 +99,7 @@ enum SystemdTimer {
             for event in events.allStrings {
                 found.append(try SystemdTime.schedule(unit.expanding(event)))
             }
-            return .null
+            return .null  // Sets nothing; the caller combines all schedules.
         }
         if Set(found.map(\.zone)).count > 1 {
             draft.refuse("Timer.OnCalendar", "a job can have only one time zone")
@@ -114,7 +114,7 @@ enum SystemdTimer {
         var found: [String] = []
         draft.map(path, as: "schedule") { lines in
             found = try (lines.array ?? []).map(Quantity.duration).compactMap(\.string)
-            return .null
+            return .null  // Sets nothing; the caller combines all schedules.
         }
         return found
     }

@@ -53,7 +53,7 @@ struct UnitFile {
     mutating func read(_ text: String) {
         var section = ""
         var pending = ""
-        var recentSections: [String] = []
+        var recentSections: [String] = []  // The last eight `Timer` or `Service` headers of a file.
         for line in Self.lines(of: text) + [""] {
             if line.hasPrefix("# /") { recentSections = [] }
             if line.trimmed.hasPrefix("#") || line.trimmed.hasPrefix(";") { continue }
@@ -101,6 +101,7 @@ struct UnitFile {
         if key == "TimeoutSec" {
             for part in ["TimeoutStartSec", "TimeoutStopSec"] { sections[section]?[part] = nil }
         }
+        // An empty `CapabilityBoundingSet` is not a reset: it allows no capabilities.
         guard value.isEmpty, key != "CapabilityBoundingSet" else {
             return sections[section, default: [:]][key, default: []].append(
                 value.isEmpty ? "none" : String(value)

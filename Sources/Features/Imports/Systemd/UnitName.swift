@@ -69,6 +69,7 @@ struct UnitName {
         }
     }
 
+    /// Reverses systemd's escaping of names, in which `-` stands for `/` and `\xNN` for a byte.
     private static func unescaped(_ part: String) throws(Untranslatable) -> String {
         try UnitTokenizer.split(part.replacing("-", with: "/")).map(\.text).joined()
     }

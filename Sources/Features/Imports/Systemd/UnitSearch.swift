@@ -49,7 +49,7 @@ struct UnitSearch {
         wanted = name.map { [$0] }
         if let text, let name {
             let units = UnitFile.all(in: text, named: name)
-            // The output of `systemctl cat` already includes the drop-ins.
+            // Reload a lone timer file for its drop-ins; `systemctl cat` output already has them.
             guard units.count <= 1, name.hasSuffix(".timer"), files.text(path) != nil else {
                 given = units
                 wanted = units.filter { $1.sections["Timer"] != nil }.keys.sorted()
@@ -112,7 +112,7 @@ struct UnitSearch {
                 )
             }
             var service = try name.expanding(timer.sections["Timer"]?["Unit"]?.last ?? "%N.service")
-            service.replace("@.", with: "@\(name.instance).")
+            service.replace("@.", with: "@\(name.instance).")  // A template gets this instance.
             guard service.hasSuffix(".service"), !service.contains("/"), service.utf8.count < 256
             else {
                 throw Untranslatable(.string(service), write: "a service in Timer.Unit")
@@ -149,7 +149,7 @@ struct UnitSearch {
             guard let text = files.text(file) else {
                 throw Untranslatable("\(file) cannot be read")
             }
-            if file == path, text.isEmpty { return nil }
+            if file == path, text.isEmpty { return nil }  // An empty unit file masks the unit.
             unit.read(text)
         }
         return unit

@@ -58,6 +58,7 @@ enum UnitTokenizer {
         guard let letter = rest.popFirst() else { return [backslash] }
         if let byte = letters[letter] { return [byte] }
         let widths: [Unicode.Scalar: Int] = ["x": 2, "u": 4, "U": 8]
+        // Any other byte is taken as the first of three octal digits, so two more follow.
         let isOctal = widths[Unicode.Scalar(letter)] == nil
         let width = widths[Unicode.Scalar(letter)] ?? 2
         let digits = String(decoding: (isOctal ? [letter] : []) + rest.prefix(width), as: UTF8.self)

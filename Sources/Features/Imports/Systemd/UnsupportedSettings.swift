@@ -96,6 +96,7 @@ enum UnsupportedSettings {
                     $0.key.split(separator: " ").contains { matches(key, $0) }
                 }
                 let words = draft.texts(at: path).flatMap { $0.split(separator: " ") }
+                // Whether the setting names only boot or shutdown targets, or the job's own unit.
                 let isReached = words.allSatisfy {
                     reachedTargets.contains($0) || $0 == draft.job.title
                 }

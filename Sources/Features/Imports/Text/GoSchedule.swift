@@ -36,9 +36,9 @@ enum GoSchedule {
 
     /// Translates a day-of-month or weekday field.
     ///
-    /// `isEither` means that both fields are restricted, so a day needs to match only one of them.
-    /// In robfig/cron, `*/n` counts as a restriction, and an open-ended weekday step ends on
-    /// Saturday.
+    /// `isEither` means that both fields are restricted, so a day needs to match only one. Only
+    /// robfig/cron counts `*/n` as a restriction, so it then becomes a range for Rota. `a/n` gets
+    /// an explicit end, since robfig/cron ends a weekday step on Saturday.
     private static func days(_ field: String, in range: ClosedRange<Int>, isEither: Bool) -> String
     {
         guard !isAny(field) else { return "*" }

@@ -32,7 +32,7 @@ enum Quantity {
         return total == 0 ? .null : .string(SizeText.format(total))
     }
 
-    /// Adds up terms such as `1h 30min` in milliseconds or bytes; `nil` if invalid or too large.
+    /// Sums terms such as `1h 30min` in milliseconds or bytes; `nil` if invalid or at least 2^50.
     private static func sum(of text: String, _ units: Units) -> Int? {
         guard text != "infinity" else { return 0 }
         var rest = text.trimmed
@@ -46,6 +46,7 @@ enum Quantity {
             total += count * unit.factor
             rest = rest[name.endIndex...].drop { $0 == " " }
         }
+        // A positive amount is never rounded to zero, which would turn the setting off.
         return total < 0x1p50 ? max(Int(total.rounded()), total > 0 ? 1 : 0) : nil
     }
 }

@@ -54,6 +54,7 @@ struct SQLDump {
             let isQualified = position >= 2 && tokens[position - 1] == .symbol(".")
             let qualifier = isQualified ? (tokens[position - 2].name ?? "") + "." : database
             let table = qualifier + name
+            // A table that was created without a qualifier may be filled with one.
             columns[table] = columns[table] ?? columns[name]
             var rest = tokens[(position + 1)...]
             let names = Self.list(&rest)?.compactMap { $0.first?.name }
@@ -92,7 +93,7 @@ struct SQLDump {
             try add(row.map(Self.cell), named: names, to: table)
             next = rest.popFirst()
         } while next == .symbol(",")
-        guard next == nil || next == .word("on") else { throw wrong }
+        guard next == nil || next == .word("on") else { throw wrong }  // As in `ON CONFLICT`.
     }
 
     private mutating func add(

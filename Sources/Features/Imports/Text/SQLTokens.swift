@@ -54,7 +54,7 @@ struct SQLTokens {
         return tokens.isEmpty ? nil : tokens
     }
 
-    /// Consumes the data lines that follow PostgreSQL's `COPY … FROM stdin;`.
+    /// Consumes the data lines after PostgreSQL's `COPY … FROM stdin;`, which end at a line `\.`.
     mutating func copiedLines() -> [ArraySlice<UInt8>] {
         skip(through: "\n\\.").split { $0 == 0x0A || $0 == 0x0D }
     }
@@ -95,6 +95,7 @@ struct SQLTokens {
         return nil
     }
 
+    /// Whether `byte` is non-ASCII, an underscore, a digit or a letter of either case.
     private static func isWordByte(_ byte: UInt8) -> Bool {
         byte > 0x7F || byte == 0x5F || (0x30...0x39) ~= byte || (0x61...0x7A) ~= byte | 0x20
     }
@@ -112,6 +113,7 @@ struct SQLTokens {
         var bytes: [UInt8] = []
         while let byte = rest.popFirst() {
             if byte == UInt8(ascii: "\\"), hasEscapes, let next = rest.popFirst() {
+                // MySQL keeps the backslash before `%` and `_`, the wildcards of LIKE.
                 bytes += "%_".utf8.contains(next) ? [byte, next] : [Self.escapes[next] ?? next]
             } else if byte != quote {
                 bytes.append(byte)

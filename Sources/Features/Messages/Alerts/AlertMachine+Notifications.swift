@@ -54,6 +54,7 @@ extension AlertMachine {
             guard let other = self[other],
                 (other.healthySince?.duration(to: now) ?? .zero) <= other.topic.kind.settleTime
             else { return false }
+            // A cause that was silenced before the policy alerted on it inhibits nothing.
             let isCauseSilenced =
                 other.topic.subject != topic.subject && other.progress[policy.name] == nil
                 && silences.contains { $0.covers(other, at: now) }
@@ -174,6 +175,7 @@ extension AlertMachine {
             guard let incident = incidents[id],
                 case let listeners = listeners(of: incident, at: .alertmanager),
                 let last = listeners.first.map({ refreshed[id] ?? $0.since }),
+                // The interval has passed, or the clock has gone backwards.
                 !(.zero..<refreshInterval).contains(last.duration(to: now))
             else { return [] }
             refreshed[id] = now
@@ -210,7 +212,7 @@ extension AlertMachine {
         guard let id = alert.alert?.incident, var incident = incidents[id],
             let listener = incident.listeners.first(where: { $0.address == alert.address })
         else { return }
-        // A recipient who never received the alert must not receive the closing message.
+        // If the recipient's first alert was certainly not delivered, send no closing message.
         if listener.since == alert.created, !alert.mayBeSent {
             incident.listeners.removeAll { $0 == listener }
         }
@@ -233,10 +235,8 @@ extension AlertMachine {
         incident.listeners.filter { channel(of: $0, incident)?.type == type }
     }
 
-    /// The kinds of message that can be sent about an incident.
     private enum Purpose { case alert, end, acknowledgement, refresh, notice }
 
-    /// The `source` field of the messages that `policy` sends.
     private static func source(_ policy: String) -> String { "policy/" + policy }
 
     private func message(

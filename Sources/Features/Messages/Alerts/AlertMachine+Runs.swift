@@ -126,13 +126,13 @@ extension AlertMachine {
         lastWaits[run.name] = nil
         if let id = open[run.topic(.overdue)], !run.isMark { incidents[id]?.hasSeenStart = true }
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
-            // The incident of a job that always overlaps itself would flap with every start.
+            // An incident about overlap stays open, or it would flap with every start of the job.
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
                 kind != .notStarted || incident.since <= run.claimedAt
             else { continue }
             // A run reported by pings is backdated to its start ping.
             let time = max(run.claimedAt, run.key.scheduledTime)
-            if run.isMark { close(incident.topic, as: .ended, at: time) }
+            if run.isMark { close(incident.topic, as: .ended, at: time) }  // A mark is no recovery.
             recover(incident.topic, at: time)
         }
     }
@@ -160,6 +160,7 @@ extension AlertMachine {
         }
         if run.state.isSuccessful { recordLeftovers(of: end) }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
+        // Count the runs in a row that were replaced; any other outcome resets the count.
         let count =
             isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
         if end.consequence != .shardsPending { replaced[run.name] = count }
@@ -176,9 +177,10 @@ extension AlertMachine {
         }
     }
 
-    /// Opens an incident if Rota has ended work of a successful run unasked, and else closes it.
+    /// Opens an incident if Rota killed a successful run's leftovers by default, or else closes it.
     package mutating func recordLeftovers(of end: RunEnd) {
         let (run, topic) = (end.run, end.run.topic(.leftovers))
+        // A run that ended before the incident's last occurrence changes nothing.
         guard let job = end.job, self[topic].map({ $0.last <= end.time }) ?? true else { return }
         guard run.ending.hasEndedLeftovers, job.endsLeftoversByDefault else {
             // Another shard of the same time may have left processes.
@@ -282,7 +284,6 @@ extension AlertMachine {
         }
     }
 
-    /// Records another occurrence of an open incident.
     private mutating func addOccurrence(_ again: Incident, counting counts: Bool = true) {
         let again = attributed(again, at: again.since)
         raise(again, at: again.since)

@@ -217,7 +217,7 @@ package struct AlertMachine: Sendable {
     /// Closes incidents that have been healthy long enough; process all pending events first.
     package mutating func settle(at now: Instant) {
         for topic in open.keys {
-            // Otherwise no success would count as later than the failure until that time has come.
+            // Reset times from a fast clock, or no success would count as later than the failure.
             if self[topic]?.last.isAhead(of: now) == true
                 || self[topic]?.healthySince?.isAhead(of: now) == true
             {
@@ -250,6 +250,7 @@ package struct AlertMachine: Sendable {
         open[topic] = nil
         (refreshed[incident.id], describedAt[incident.id]) = (nil, nil)
         guard ending == .recovered, incident.cause == nil else { return }
+        // For a flapping incident, `flapWindow` counts from its closing instead of its start.
         let began = incident.isUnstable ? now : incident.since
         recoveries[topic] = (began, incident.healthySince ?? now, incident.isUnstable)
     }

@@ -11,7 +11,7 @@ extension Incident {
     /// An incident is stored as one value, which every change rewrites.
     package static let audienceBytes = 128 << 10
 
-    /// The incident's approximate size in a commit, in bytes.
+    /// The incident's approximate size in a commit, in bytes: a fixed estimate plus its audience.
     var size: Int {
         (codedReason == nil ? 1_000 : 3_000) + audienceSize
             + pendingListeners.reduce(0) { $0 + $1.size }

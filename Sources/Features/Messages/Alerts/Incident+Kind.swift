@@ -56,7 +56,6 @@ extension Incident {
 }
 
 extension Incident.Kind {
-    /// The type of entity that an incident is about.
     package enum Subject: Sendable { case job, app, channel, member, cluster }
 
     /// The kinds that a policy may name.

@@ -44,7 +44,7 @@ package struct Incident: Equatable, Sendable {
         package private(set) var policy: String
         package private(set) var since: Instant
 
-        /// The recipient's approximate stored size, in bytes.
+        /// The recipient's approximate stored size, in bytes, with 70 for field names and the time.
         var size: Int {
             address.channel.utf8.count + address.recipient.utf8.count + policy.utf8.count + 70
         }
@@ -174,7 +174,6 @@ package struct Incident: Equatable, Sendable {
     /// Whether the incident is about a start that was not made, and no run has begun since.
     package var awaitsStart: Bool { self[.instant] != nil && self[.run] == nil && !hasSeenStart }
 
-    /// Sets the reason, with its code and values.
     package mutating func describe(_ reason: Reason) {
         facts[Self.reasonFact] = reason.text.truncated(to: 600)
         codedReason = reason.asValue
@@ -245,7 +244,6 @@ extension Incident: Document {
         $0.facts = [:]
     }
 
-    /// The fields of an incident as kept in the store.
     package static let table = FieldTable<Self>(
         Topic.table.fields.map { $0.within(\.topic) },
         basicFields,

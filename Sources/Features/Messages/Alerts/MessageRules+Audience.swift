@@ -26,8 +26,7 @@ extension MessageRules {
             .map { MessageAddress(channel: level.channel, recipient: $0) }
     }
 
-    /// The recipients of `level`, with `{{owner}}` replaced by the owners that its channel can
-    /// reach.
+    /// The recipients of `level`, with `{{owner}}` replaced by the owners its channel can reach.
     private func recipients(of level: Policy.Level, owner: String, in tenant: String) -> [String] {
         let channel = channel(level.channel, in: tenant)
         let owners = owner.split(separator: ",").map { String($0.trimmed) }
@@ -35,7 +34,7 @@ extension MessageRules {
             // Only the host's own mailer can resolve names without a domain.
             .filter { channel?.type != .mail || $0.contains("@") }
         let wanted = level.recipients.flatMap { $0 == "{{owner}}" ? owners : [$0] }
-        return channel?.recipients(wanted) ?? [""]
+        return channel?.recipients(wanted) ?? [""]  // An empty name stands for no recipient.
     }
 
     /// The levels notified if `job` fails, earliest first, omitting any that reach no recipient.

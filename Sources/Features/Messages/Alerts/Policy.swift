@@ -82,7 +82,7 @@ package struct Policy: Sendable {
         var last = progress.flatMap { $0.isExpedited ? nil : $0.notifiedAt }
         return levels.dropFirst(max(0, progress?.levels ?? 0)).compactMap { level in
             var due = max(now, last?.advanced(by: level.wait) ?? now)
-            // The job's quiet hours and the policy's may together fill the day.
+            // The search is bounded, since the job's and policy's quiet hours may fill the day.
             let limit = due + .seconds(2 * 86_400)
             while isQuiet(about: incident, at: due, offset) {
                 guard due < limit else { return nil }
@@ -107,7 +107,7 @@ package struct Policy: Sendable {
         if let recovery = incident.healthySince, incident.mayBeRestart(at: recovery) {
             return false
         }
-        // Ignore problems that occurred before the policy was created.
+        // Single events and resolved problems count only if they are no older than the policy.
         let isPast = [.failed, .lost, .notStarted].contains(kind) || incident.healthySince != nil
         return !isPast || incident.last >= created
     }

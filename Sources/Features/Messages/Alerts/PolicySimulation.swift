@@ -44,7 +44,7 @@ package struct PolicySimulation {
             now = next
         }
         queueMessages(at: end, offset)
-        send(from: now, until: now + .seconds(86_400))
+        send(from: now, until: now + .seconds(86_400))  // The queues get a day to empty.
     }
 
     private mutating func queueMessages(at now: Instant, _ offset: Policy.ZoneOffset) {

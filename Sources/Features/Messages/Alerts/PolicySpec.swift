@@ -223,6 +223,7 @@ extension Format<[Incident.Kind]> {
 extension Format<String> {
     fileprivate static var zoneName: Self {
         text(bytes: 256).reading { value, location in
+            // `isKnown` is `nil` without a zone catalog, and any name is then accepted.
             let isKnown = location.context.zones.map { $0.rules(named: value.string ?? "") != nil }
             guard let name = value.string, isKnown != false else {
                 location.reportInvalid(value, write: "a zone such as Europe/Berlin")

@@ -32,6 +32,7 @@ struct QuietHours: Equatable, Sendable {
 extension Format<QuietHours> {
     static var quietHours: Self {
         parsed(
+            // The pattern allows extra dashes because `init` ignores them when it splits.
             .phrase(forms: ["HH:MM-HH:MM"], pattern: "^-*[0-9]{2}:[0-9]{2}-+[0-9]{2}:[0-9]{2}-*$"),
             advice: "hours such as 22:00-07:00",
             parse: QuietHours.init,

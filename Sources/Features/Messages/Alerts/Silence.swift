@@ -40,7 +40,7 @@ package struct Silence: Equatable, Sendable {
         if subject != nil, selects(incident) { return true }
         // An acknowledgement does not cover a cause that was added after it.
         if let since, let lastCauseAt = incident.lastCauseAt, since < lastCauseAt { return false }
-        // All "no node is alive" incidents share one id, so they must also match by time.
+        // All "no node is alive" incidents share one id, so they match only below, also by time.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }

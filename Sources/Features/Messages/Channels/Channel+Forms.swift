@@ -36,7 +36,7 @@ extension Channel {
         {
             return whole
         }
-        // Escaping expands one byte to at most six.
+        // Placeholders share the remaining room equally; escaping turns a byte into six at most.
         let share = (limit - source.utf8.count) / 6 / max(1, template.names.count)
         for (name, value) in values
         where ["title", "text"].contains(name) || name.hasPrefix("field.") {
@@ -52,7 +52,7 @@ extension Channel {
         }
         let request = filledRequest(message)
         do throws(ValidationError) {
-            // A field that the message lacks is empty.
+            // Refuses `.` and `..` in the path, but allows empty segments from missing fields.
             try ifValid { try Self.parse(url) }?.checkSegments(of: request.url) { _ in true }
             return request
         } catch {
@@ -168,7 +168,6 @@ extension ChannelSpec.Encoding {
 }
 
 extension [String: String] {
-    /// The entries sorted by key.
     var byName: [Element] { sorted { $0.key < $1.key } }
 
     /// Returns a copy with an empty string for each of `names` that is missing.

@@ -24,7 +24,8 @@ extension Channel {
     /// Whether the given `part` of the rendered `source` can differ between messages.
     private func variesByMessage(_ source: String, in part: (String) -> String) -> Bool {
         guard let template = ifValid({ try Self.parse(source) }) else { return false }
-        // Values are percent-encoded, so they cannot shift the boundaries of URL components.
+        // Render with two samples and compare. Values are percent-encoded, so they cannot shift
+        // the boundaries of URL components.
         let parts = ["a", "b"].map { sample in
             var values = Dictionary(template.names.map { ($0, sample) }) { first, _ in first }
             values["secret"] = secret.inURL

@@ -54,8 +54,7 @@ extension Channel {
         return (outcome(ofAccepted: response, body), nil)
     }
 
-    /// Returns a retry interpretation if `body` reports a temporary failure, whatever the HTTP
-    /// status.
+    /// Asks for a retry if `body` reports a temporary failure, whatever the HTTP status.
     private func busyInterpretation(_ body: Value) -> Interpretation? {
         if [.aliyunSMS, .aliyunCall].contains(type), body["Code"] == "isp.SYSTEM_ERROR" {
             return (.later, nil)

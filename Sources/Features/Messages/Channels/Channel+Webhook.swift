@@ -55,6 +55,7 @@ extension Channel {
         guard !digits.isEmpty, digits.count % 4 != 1,
             text.dropFirst(digits.count).allSatisfy({ $0 == "=" })
         else { return nil }
+        // Fill the last group with `A` (zero bits), and cut off the bytes that this adds.
         let filling = String(repeating: "A", count: (4 - digits.count % 4) % 4)
         return Base64.bytes(digits + filling).map { Array($0.prefix(digits.count * 3 / 4)) }
     }

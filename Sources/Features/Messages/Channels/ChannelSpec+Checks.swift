@@ -41,7 +41,7 @@ extension Format<String> {
         secretText(bytes: 4_096).checked { url, location in
             let isAddress =
                 schemes.contains { url.hasPrefix($0) && url != $0 }
-                && url.utf8.allSatisfy { $0 > 0x20 }
+                && url.utf8.allSatisfy { $0 > 0x20 }  // It has no spaces, tabs or line breaks.
             guard !isAddress, !others.contains(where: url.hasPrefix) else { return }
             location.report(Reasons.messages.addressInvalid(schemes[0]))
         }

@@ -5,7 +5,6 @@ internal import Vocabulary
 
 /// The user-defined configuration of a channel.
 package struct ChannelSpec: Equatable, Sendable {
-    /// The request method of an `http` channel.
     enum Method: String, CaseIterable, Sendable {
         case post = "POST"
         case put = "PUT"
@@ -315,7 +314,6 @@ extension ChannelType {
         }
     }
 
-    /// The fields that this type requires.
     fileprivate var requiredFields: [PartialKeyPath<ChannelSpec>] {
         switch self {
         case .sendmail: []

@@ -21,6 +21,7 @@ struct MailText {
 
     var bytes: [UInt8] {
         var document = message.document
+        // Omit a title that the subject shows in full, unless that would leave no text or code.
         if document.title == document.headline, !(document.text + document.code).isEmpty {
             document.title = ""
         }

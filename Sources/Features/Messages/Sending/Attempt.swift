@@ -39,10 +39,8 @@ package struct Attempt: Equatable, Sendable {
         modified(Self(outcome, response)) { $0.isHostFailure = true }
     }
 
-    /// A copy of the attempt with `isHeldUp` set.
     package var heldUp: Self { modified(self) { $0.isHeldUp = true } }
 
-    /// Returns a copy with `remark` prepended to `response`.
     package func prefixing(_ remark: String) -> Self {
         modified(self) { $0.response = Self.abridged("\(remark): \(response)") }
     }

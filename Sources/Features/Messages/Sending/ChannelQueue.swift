@@ -69,7 +69,7 @@ package struct ChannelQueue: Sendable {
         now < end && end <= now + longestWait
     }
 
-    /// Whether a request that began at `start` counts towards the rate.
+    /// Whether a request that began at `start` counts towards the rate; not if dated far ahead.
     private static func isRecent(_ start: Instant, at now: Instant) -> Bool {
         now < start + rateWindow && start <= now + rateWindow
     }
@@ -105,6 +105,7 @@ package struct ChannelQueue: Sendable {
         guard !messages.contains(where: { $0.state == .sending }),
             let due = unblocked.map({ dueTime(of: messages[$0], at: now) }).min()
         else { return nil }
+        // `turn` is when the rate allows another request, and `gap` is a second after the last.
         let turn = starts.count >= channel.rate ? starts.first?.advanced(by: Self.rateWindow) : nil
         let gap = Self.limitsPerSecond(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
         return [due, pausedUntil, turn, gap].compactMap(\.self).max()
@@ -157,7 +158,7 @@ package struct ChannelQueue: Sendable {
         return ends.filter { Self.isPending(until: $0, at: now) }.max() ?? now
     }
 
-    /// The index of the next due message: new alerts first, then failed alerts, then the rest.
+    /// The index of the next due message: new alerts, then retried ones, refreshes, and the rest.
     private func firstDue(at now: Instant) -> Int? {
         func rank(_ message: Message) -> Int {
             !message.isOfIncident ? 3 : message.isRefresh ? 2 : min(1, message.tries)
@@ -174,6 +175,7 @@ package struct ChannelQueue: Sendable {
             channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
         var last: Message.Alert?
         let unblocked = overtaken.isEmpty ? [] : Set(unblocked)
+        // A requeued closing message stays out while a newer one about its subject is ahead of it.
         let alerts = messages.indices.filter {
             messages[$0].isOfIncident && messages[$0].address == address
                 && (!overtaken.contains(messages[$0].id) || unblocked.contains($0))
@@ -184,7 +186,7 @@ package struct ChannelQueue: Sendable {
                 let beginsLine =
                     alert?.kind != last?.kind || alert?.ending != last?.ending
                     || alert?.isRecovery != last?.isRecovery || alert?.remaining != last?.remaining
-                // A subject follows a comma, or a status word that is longer for a closing.
+                // A subject follows a status word (longer for a closing) on a new line, or a comma.
                 let labelBytes = alert?.isRecovery == true ? 64 : 24
                 let overhead = beginsLine ? labelBytes : 2
                 capacity -= (alert?.subject.utf8.count ?? 0) + overhead
@@ -214,6 +216,7 @@ package struct ChannelQueue: Sendable {
                 message.state = .withdrawn
             }
         }
+        // Rejected closing messages move behind the newer messages that they would block.
         messages =
             messages.filter { !blocking.contains($0.id) }
             + messages.filter { blocking.contains($0.id) }
@@ -285,7 +288,7 @@ package struct ChannelQueue: Sendable {
 
     /// Drops and returns the messages that are stale or whose channel does not exist.
     package mutating func expire(_ type: ChannelType?, at now: Instant) -> [Message] {
-        let oldest = type.map { now - $0.staleAfter }
+        let oldest = type.map { now - $0.staleAfter }  // With `nil`, none is kept.
         return change(where: { message in
             message.state == .waiting && (oldest.map { message.created < $0 } ?? true)
         }) {
@@ -327,8 +330,8 @@ extension Message {
         OrderingKey(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
-    /// Beyond this many attempts of any outcome, a costly message that may have been sent already
-    /// is not repeated when another attempt gets no response.
+    /// After this many attempts, a message that may have been sent is given up when another gets no
+    /// response; an alert is exempt, unless it goes to a phone.
     private static let repeatLimit = 3
 
     /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.

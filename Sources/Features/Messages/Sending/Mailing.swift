@@ -64,7 +64,7 @@ package struct Mailing {
         let columnsInText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
         let columns = try namedColumns(of: table.first ?? [])
         var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
-        if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
+        if columns.isEmpty, groups.isEmpty { groups[[]] = [] }  // One message, even without rows.
         var messages: [Message] = []
         let excess = "the messages exceed \(SizeText.format(limit)) in total"
         let tooLarge = ValidationError(detail: "\(excess); use fewer recipients, or send a link")
@@ -81,6 +81,7 @@ package struct Mailing {
             var document = try template.document(values)
             document.attachment = try fill(task.attachment ?? "")
             let isPhone = [.sms, .call].contains(channel.type.medium)
+            // A message that is filled in per row needs no table, except as an attachment.
             let isPersonal = !columnsInText.isEmpty || (!columns.isEmpty && isPhone)
             if !isPersonal || task.attachment != nil { document.table = table.prefix(1) + rows }
             let size = JSON.bytes(document.value).count

@@ -42,7 +42,7 @@ extension Instant {
     /// - SeeAlso: RFC 5322, section 3.3.
     var mailDate: String {
         let date = CivilDate(daysSinceEpoch: unixSeconds / 86_400)
-        let time = description.dropFirst(11).prefix(8)
+        let time = description.dropFirst(11).prefix(8)  // The `HH:MM:SS` after `YYYY-MM-DDT`.
         return "\(date.day) \(Self.months[date.month - 1]) \(date.year) \(time) +0000"
     }
 }

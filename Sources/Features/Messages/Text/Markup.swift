@@ -83,7 +83,6 @@ extension MessageDocument {
         }
     }
 
-    /// The document rendered without markup.
     package var plainText: String { Markup.plain.text(of: self) }
 
     /// The table as a CSV file, with the byte order mark that Excel needs to detect UTF-8.

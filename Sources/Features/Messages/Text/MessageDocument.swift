@@ -41,6 +41,7 @@ package struct MessageDocument: Equatable, Sendable {
             // Keep the tail, since the last output explains a failure.
             code = code.count < 20 ? "" : "…" + code.suffix(code.count * 3 / 4)
         } else if !table.isEmpty {
+            // Replace at least two rows by one of "…", so that the table always gets shorter.
             table =
                 table.count < 3
                 ? [] : table.prefix(min(table.count - 2, table.count * 7 / 8)) + [["…"]]

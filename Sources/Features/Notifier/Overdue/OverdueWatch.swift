@@ -5,8 +5,7 @@ package import Vocabulary
 
 /// Pure logic that flags a job once an obligation has appeared in every scan for long enough.
 ///
-/// One scan proves little: a pool may briefly have a free slot, and after an outage all work is
-/// behind.
+/// One scan proves little: a pool may briefly have a free slot, and after an outage all work lags.
 struct OverdueWatch {
     /// The most time counted between two scans, in case the store was unavailable.
     private static let longestStep = Duration.seconds(10)

@@ -1,5 +1,4 @@
-// The pages of a backup; they are saved in files, so later releases must still be able to read
-// them.
+// The pages of a backup; they are saved in files, which later releases must be able to read.
 
 package import Fields
 package import Vocabulary
@@ -27,8 +26,7 @@ package struct BackupMarkView: PayloadStruct {
 
 /// The first page of a backup.
 package struct BackupHead: PayloadStruct {
-    /// The backup's identity, left undecoded until ``pageFormat`` shows that this release can read
-    /// it.
+    /// The backup's identity, decoded only once ``pageFormat`` shows that this release can read it.
     package var identity: Value?
     package var pageFormat: Int64?
     package var release: String?

@@ -30,7 +30,6 @@ package enum InvitedRole: String, WireEnum {
 
 /// A request for an invitation, with its role and lifetime.
 package struct InvitationRequest: PayloadStruct {
-    /// The default lifetime of an invitation.
     package static let defaultLifetime = Duration.seconds(15 * 60)
 
     /// The host's role; `nil` means a node.

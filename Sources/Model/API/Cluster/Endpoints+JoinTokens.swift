@@ -24,7 +24,6 @@ extension Endpoints {
 
 /// The role, tags and other settings that a join token gives to the hosts that use it.
 package struct JoinScope: PayloadStruct {
-    /// The roles in which a host can join.
     package enum Role: String, WireEnum {
         case node, master
     }

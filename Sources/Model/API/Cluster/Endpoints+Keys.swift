@@ -95,8 +95,7 @@ package struct KeyRequest: PayloadStruct {
         .readingNull
     ])
 
-    /// Rejects the list if any name is invalid, since ignoring one could hand the key to an
-    /// attacker.
+    /// Rejects a list with any invalid name, since ignoring one could hand the key to an attacker.
     private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, location in
         guard let names = value.array?.compactMap(\.string), names.count == value.array?.count
         else {

@@ -59,7 +59,6 @@ extension FieldDescription {
         as: "web3/2117/8f3c"
     )
 
-    /// Returns the description of the path parameter `name`.
     static func pathParameter(_ name: String) -> Self {
         let known: [Self] = [
             .text("name", "A name; write a slash in it as `%2F`.", as: "report"),

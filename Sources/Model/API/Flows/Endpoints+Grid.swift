@@ -27,7 +27,6 @@ package struct GridQuery: PayloadStruct {
 
 /// The state of each job of a chain at its recent scheduled times.
 package struct GridView: PayloadStruct {
-    /// One job.
     package struct Row: PayloadStruct {
         package var name = ""
         package var states: [OpenEnum<StepState>?] = []

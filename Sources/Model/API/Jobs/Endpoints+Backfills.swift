@@ -93,7 +93,6 @@ package struct BackfillView: PayloadStruct {
         case unknown
     }
 
-    /// One scheduled time in the range, and its outcome.
     package struct Item: PayloadStruct {
         package var scheduledTime = Instant.epoch
         package var outcome = OpenEnum(Outcome.unknown)

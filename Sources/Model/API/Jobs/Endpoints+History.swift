@@ -34,7 +34,6 @@ package struct JobHistoryView: PayloadStruct {
 
 /// One scheduled time, several consecutive ones without runs, or a change to the job.
 package struct HistoryEntryView: PayloadStruct {
-    /// What an entry is about.
     package enum Kind: String, WireEnum { case time, edit, pause, resume }
 
     /// The result of a scheduled time, after retries and over all shards.

@@ -190,7 +190,7 @@ package struct PauseView: PayloadStruct {
                 "When the last pause ends; null if it lasts until the job is resumed."
             ),
             Field.defaulted("parts", \.parts, "The individual pauses, oldest first."),
-        ].map { $0.encoded { _ in true } }
+        ].map { $0.encoded { _ in true } }  // These are written even at their defaults.
     )
 }
 

@@ -39,8 +39,7 @@ extension VerdictView {
     package struct Remedy: PayloadStruct {
         /// The kind of action, for clients that offer a button instead of the command.
         ///
-        /// `look` stands for every other command: most only show information, but some make
-        /// changes.
+        /// `look` stands for every other command: most only show information, some make changes.
         package enum Action: String, WireEnum {
             case backfill
             case backfillAgain = "backfill-again"

@@ -58,7 +58,6 @@ package struct LogQuery: PayloadStruct {
 }
 
 package struct LogSearchQuery: PayloadStruct {
-    /// Whether the search is case-sensitive.
     package enum CaseMode: String, WireEnum { case exact, any }
 
     /// How many lines can be asked for.

@@ -7,7 +7,6 @@ package import Vocabulary
 ///
 /// For speed, members encode lines without this table; a test checks that the two agree.
 package struct LogLineView: PayloadStruct {
-    /// The source of a line.
     package enum Stream: String, WireEnum { case out, err, note }
 
     package var offset: Int64 = 0

@@ -140,7 +140,6 @@ package struct SendingView: PayloadStruct {
     )
 }
 
-/// The recipients of a channel's test message.
 package struct ChannelTestRequest: PayloadStruct {
     package var recipients: [String] = []
 
@@ -193,7 +192,6 @@ package struct FillingRequest: PayloadStruct {
     ])
 }
 
-/// A rendered template.
 package struct FilledView: PayloadStruct {
     package var text = ""
     package var document = MessageDocumentView()
@@ -232,7 +230,6 @@ package struct SimulationQuery: PayloadStruct {
     ])
 }
 
-/// An unsaved policy to simulate.
 package struct SimulationRequest: PayloadStruct {
     package var name: String?
     package var spec = SpecTree<PolicySpec>()

@@ -55,7 +55,7 @@ package struct MessageView: PayloadStruct {
         response = message.response
         if !message.isPrivate { document = MessageDocumentView(message.document) }
         title = document.title
-        rows = document.cells.dropFirst().count
+        rows = document.cells.dropFirst().count  // The first row is the header.
         document.cells = []
     }
 

@@ -42,6 +42,7 @@ package struct EditsRequest: PayloadStruct {
 
     package var items: [Item] = []
 
+    /// `items` as an optional, which `Field.optional` needs.
     private var givenItems: [Item]? {
         get { items }
         set { items = newValue ?? [] }

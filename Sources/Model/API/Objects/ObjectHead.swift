@@ -119,7 +119,6 @@ extension Field where Owner: Payload {
         .always("job", path, "The name of its job.", as: "report")
     }
 
-    /// The field `dry_run` of the response to a change.
     package static func dryRun(_ path: Path<Bool>) -> Self {
         .defaulted(DryRunQuery.name, path, "True if this was a dry run, and nothing was changed.")
     }

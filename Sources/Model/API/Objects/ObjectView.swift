@@ -48,7 +48,6 @@ package struct ObjectStatus: PayloadStruct {
 /// A pool, which limits the concurrent runs of several jobs, with its current usage.
 package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
 
-/// The current usage of a pool.
 package struct PoolStatus: PayloadStruct {
     package var running = 0
     package var waiting = 0

@@ -13,7 +13,6 @@ package struct SpecTree<Spec: NamedSpec>: WireValue {
 
     package init(_ value: Value = [:]) { self.value = value }
 
-    /// A short example spec that a master accepts.
     static var example: Self { Self(Spec.subject.exampleSpec) }
 
     /// Decodes the fields that this release supports; the result is not cached.

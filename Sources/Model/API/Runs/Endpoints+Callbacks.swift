@@ -26,7 +26,6 @@ extension CallbackPath {
 ///
 /// The process that runs tasks has its own parser for this body; a test checks that the two agree.
 package struct CallbackRequest: PayloadStruct {
-    /// The outcomes that a callback can report.
     package enum End: String, WireEnum { case succeeded, failed }
 
     package var state = OpenEnum(End.succeeded)

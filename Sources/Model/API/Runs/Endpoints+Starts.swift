@@ -53,7 +53,6 @@ package struct WaitQuery: PayloadStruct {
     ])
 }
 
-/// The parameters of a manual start.
 package struct StartRequest: PayloadStruct {
     /// The parameter values, left undecoded because the job defines their types.
     package var parameters: Value?
@@ -169,7 +168,6 @@ package struct BatchQuery: PayloadStruct {
     ])
 }
 
-/// The starts that were cancelled.
 package struct CancelledView: PayloadStruct {
     package var items: [Encoded<TriggerView>] = []
     package var left: Int?

@@ -36,8 +36,7 @@ package struct RunView: PayloadStruct {
     package var isLost = false
     /// Why the run's work may still be running.
     ///
-    /// `nil`: not reported, as in lists and by release 0.2.0. `.some(nil)`: the end is not in
-    /// doubt.
+    /// It is `nil` if not reported (in lists, or by 0.2.0), and `.some(nil)` if there is no doubt.
     package var unconfirmedEnd: Doubt??
     package var progress: Progress?
     package var results: [String: String] = [:]

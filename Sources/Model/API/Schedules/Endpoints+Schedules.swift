@@ -113,7 +113,6 @@ package struct ScheduleView: PayloadStruct {
 let zoneField = JobSpec.name(of: \.timeZone)
 
 extension Field where Owner: Payload {
-    /// The field `words` of a response about a schedule.
     static func scheduleDescription(_ path: Path<String>) -> Self {
         .always(
             "words",
@@ -128,7 +127,6 @@ extension Field where Owner: Payload {
         .optional("preview", path, help)
     }
 
-    /// The time zone field of a response about a schedule.
     static func timeZone(_ path: Path<String>) -> Self {
         .always(zoneField, path, "The time zone of the schedule.", as: "Europe/Berlin")
     }

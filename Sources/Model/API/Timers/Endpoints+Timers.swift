@@ -109,7 +109,7 @@ package struct TimersQuery: PayloadStruct {
         .fields(of: \.page)
     )
 
-    /// Whether `timer` passes the filters for time, reason, key and group.
+    /// Whether `timer` passes the filters for time, key, group and reason; an unset one passes.
     package func selects(_ timer: TimerRecord) -> Bool {
         since.isNil(orAtMost: timer.at) && until.isNil(orAtLeast: timer.at)
             && prefix.map { timer.id.key.text.utf8.starts(with: $0.utf8) } != false

@@ -36,7 +36,6 @@ package struct Encoded<Content: Payload>: WireValue {
         return Self(changed, .object(members))
     }
 
-    /// A property of the payload.
     package subscript<Property>(dynamicMember path: KeyPath<Content, Property>) -> Property {
         content[keyPath: path]
     }

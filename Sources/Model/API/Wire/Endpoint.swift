@@ -8,8 +8,7 @@ package enum Endpoints {}
 
 /// A route that members serve and clients call, so that the compiler checks that both agree.
 ///
-/// `Path` holds the `{…}` parameters of its pattern. ``Nothing`` marks a part that it does not
-/// have.
+/// `Path` holds the `{…}` parameters of its pattern. ``Nothing`` marks a part that it lacks.
 package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Response: Payload>:
     Sendable
 {
@@ -95,13 +94,11 @@ package struct EndpointRequest<Response: Payload>: Sendable {
     package let query: [(name: String, value: String)]
     package let body: Value?
 
-    /// Returns the request with the pagination parameters of `page` added.
     package func adding(_ page: PageQuery) -> Self {
         Self(method: method, path: path, query: query + page.query, body: body)
     }
 }
 
-/// The methods that the API has.
 package enum HTTPMethod: String, Sendable {
     case get = "GET"
     case post = "POST"
@@ -132,8 +129,7 @@ package struct EndpointDescription: Sendable {
     package static let feed = [lines, "text/event-stream"]
 
     package let method: HTTPMethod
-    /// The path, as in `/v1/jobs/{name}:pause`: `{…}` is one segment, and a verb may follow a
-    /// colon.
+    /// The path, as in `/v1/jobs/{name}:pause`; `{…}` is a segment, and a verb may follow a colon.
     package let pattern: String
     package let summary: String
     /// The HTTP statuses of success; the first is the usual one.
@@ -153,7 +149,6 @@ package struct EndpointDescription: Sendable {
     package let bodyType: any Payload.Type
     package let responseType: any Payload.Type
 
-    /// The endpoint's query parameters.
     package var query: [FieldDescription] { queryType.shape?.fields ?? [] }
     /// The schema of the request body; `nil` if the endpoint takes no document.
     package var body: Shape? { bodyType.shape }

@@ -13,7 +13,6 @@ package struct Listing<Item: Payload, More: Payload>: PayloadStruct {
 
     package init() {}
 
-    /// Creates a listing of the items that fitted into `page`.
     package init(_ page: ListPage<Encoded<Item>>, more: More = More()) {
         items = page.items
         next = page.next

@@ -14,9 +14,7 @@ package protocol WireEnum: CaseIterable, Equatable, Sendable {
 }
 
 extension WireEnum {
-    /// By default, the API exposes every case.
     package static var exposedCases: [Self] { Array(allCases) }
-    /// By default, a case has no alias.
     package var synonym: String? { nil }
 }
 
@@ -59,6 +57,5 @@ package struct OpenEnum<Known: WireEnum>: WireValue {
     /// Whether `word` represents the case `known`.
     package static func == (word: Self, known: Known) -> Bool { word.text == known.word }
 
-    /// Whether `word` does not represent the case `known`.
     package static func != (word: Self, known: Known) -> Bool { word.text != known.word }
 }

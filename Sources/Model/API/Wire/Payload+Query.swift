@@ -22,6 +22,7 @@ extension Payload {
         }
     }
 
+    /// Rewrites `problem` to name the parameter, and its allowed words if it has a fixed set.
     private static func queryProblem(of members: [String: Value], for problem: Problem) -> Problem {
         let steps = problem.errors.first?.pointer.split(separator: "/").dropFirst() ?? []
         guard let field = table.descriptions.first(where: { $0.name[...] == steps.first }) else {

@@ -50,7 +50,6 @@ extension Payload {
             || !table.descriptions.contains { $0.presence == .required }
     }
 
-    /// The payload encoded as a document.
     package var value: Value { Self.table.write(self) }
 }
 

@@ -40,6 +40,7 @@ extension Shape {
     )
         -> Value?
     {
+        // One of the alternative fields is required, so a short example includes the first.
         let alternative = fields.first {
             if case .alternative = $0.presence { true } else { false }
         }

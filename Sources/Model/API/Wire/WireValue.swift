@@ -13,9 +13,7 @@ package protocol WireValue: Equatable, Sendable {
 }
 
 extension WireValue {
-    /// By default, a type has no example.
     package static var wireExample: Value? { nil }
-    /// By default, `null` is treated as an omitted field.
     package static var readsNull: Bool { false }
 }
 

@@ -82,7 +82,6 @@ package struct DeclarationView: PayloadStruct {
     /// What was done to a job.
     package enum Action: String, WireEnum { case create, update, pause, unchanged, refused }
 
-    /// The result for one job.
     package struct Outcome: PayloadStruct {
         package var name = ""
         package var action = OpenEnum(Action.unchanged)

@@ -44,7 +44,6 @@ package struct WorkersQuery: PayloadStruct {
 
 /// A worker, an executor of XXL-JOB, or a host that is drained.
 package struct WorkerView: PayloadStruct {
-    /// The kind of an entry in the list of workers.
     package enum Kind: String, WireEnum { case worker, executor, drain }
 
     /// The current state of a worker, executor or host.
@@ -68,7 +67,7 @@ package struct WorkerView: PayloadStruct {
     package var lastSeen: Instant?
     package var isAppPaused = false
 
-    /// Whether this entry runs on `host`, or has that name itself.
+    /// Whether this is `host` itself, a worker named `host/…`, or an executor at `…//host:PORT`.
     package func isOn(_ host: String) -> Bool {
         name == host || name.hasPrefix(host + "/") || name.contains("//\(host):")
     }

@@ -19,8 +19,7 @@ package struct JobGraph: Sendable {
         }
     }
 
-    /// The maximum number of jobs in a chain, since one run's end may update them all in one
-    /// commit.
+    /// The most jobs in a chain, since one run's end may update them all in one commit.
     package static let limit = 200
 
     /// The jobs by name, each with its links recomputed.
@@ -49,7 +48,7 @@ package struct JobGraph: Sendable {
 
     /// Validates and links the job `name`, and appends it to ``order`` after its upstream jobs.
     ///
-    /// `path` holds the downstream jobs that led here, to detect cycles.
+    /// `path` holds the downstream jobs that led here, to detect cycles. A job is visited once.
     private mutating func visit(_ name: String, from path: [String]) throws(LinkError) {
         guard chainRoots[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {
@@ -64,6 +63,7 @@ package struct JobGraph: Sendable {
                 throw LinkError(name, Problems.manifests.chainBroken(name, other))
             }
             try visit(other, from: path + [name])
+            // Only a job with a schedule of its own records the first job of each upstream chain.
             let first = job.spec.isFollower ? nil : chainRoots[other].flatMap { members[$0]?.uid }
             members[name]?.job.links.after[other] = upstreamUID
             members[name]?.job.links.chainRoots[other] = first

@@ -112,7 +112,8 @@ extension JobSpec {
 
     /// Reports an error for each field that is set outside its scope and is rejected there.
     static func checkScopes(_ spec: Self, _ members: MappingMembers<Self>) {
-        // A stored spec is already validated, and an invalid schedule must not count as absent.
+        // Skip a stored spec, which is already validated, and one whose schedule is present but
+        // failed to decode, since that job would appear to have no schedule.
         guard !members.location.context.isStored,
             members.has(\.schedules) == members.isRead(\.schedules)
         else { return }

@@ -139,7 +139,7 @@ extension Format<[String: RequiredOutcome]> {
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, location in
             var after: [String: RequiredOutcome] = [:]
             for item in value.array ?? [value] {
-                // `2024` is a valid name too, but not a fraction, whose original digits are lost.
+                // A name may parse as an integer or a Boolean; a fraction has lost its digits.
                 let text = item.string ?? item.integer?.description ?? item.bool?.description
                 let wanted =
                     item.object ?? [text ?? "": .string(RequiredOutcome.succeeded.rawValue)]

@@ -135,6 +135,7 @@ extension Job {
     private mutating func closeEra(until time: Instant, isPaused: Bool) {
         if let last = eras.last {
             guard last.until < time else { return }
+            // An era with the same settings is extended, by replacing it.
             if last.schedule == spec.schedule, last.timeZone == spec.timeZone,
                 last.rules == spec.rules, last.isPaused == isPaused
             {

@@ -138,7 +138,6 @@ extension Era: Document {
 }
 
 extension Format {
-    /// The format of the list of eras of a job or a calendar.
     static func eras<Era: Document>(count: Int) -> Self where Content == [Era] {
         list(of: .document, count: count, advice: "a list of at most \(count)")
     }

@@ -54,8 +54,7 @@ package enum JobDocument {
         try Job(stored: bytes)
     }
 
-    /// Decodes as much of a stored job as possible; invalid fields are omitted and listed as
-    /// errors.
+    /// Decodes as much of a stored job as possible; invalid fields are omitted and reported.
     ///
     /// Use it to handle a job that ``decodeBody(_:)`` rejects, but never to run that job.
     ///

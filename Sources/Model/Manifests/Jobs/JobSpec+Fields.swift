@@ -1,7 +1,7 @@
 // The fields of a job; `honored` names the kinds of start and task for which a field has an effect.
 //
-// `adjusted` changes these kinds for a given job. Setting a field where it has no effect causes a
-// warning, or the error that `rejectedElsewhere` returns.
+// `adjusted` changes these kinds (`$1`) for a given job (`$0`). Setting a field where it has no
+// effect causes a warning, or the error that `rejectedElsewhere` returns.
 
 package import Fields
 internal import Messages

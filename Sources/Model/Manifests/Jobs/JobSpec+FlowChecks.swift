@@ -16,8 +16,7 @@ extension JobSpec {
         spec.checkInputs(flow)
     }
 
-    /// Reports `serial` with an unsuitable `overlap`, and parameters that would have no value when
-    /// the job starts automatically.
+    /// Reports `serial` with an unsuitable `overlap`, and parameters that an automatic start lacks.
     private func checkUse(of members: MappingMembers<FlowSpec>) {
         if flow.isSerial, !isFollower, overlap != .forbid, overlap != .queue {
             members.report(\.isSerial, Reasons.jobs.serialNeedsOverlap())
@@ -73,7 +72,7 @@ extension JobSpec {
     private func results(namedBy name: String) -> [Substring] {
         guard name.hasPrefix(InputName.resultPrefix) else { return [] }
         let rest = name.dropFirst(InputName.resultPrefix.count)
-        // A dot follows the job's name.
+        // Try each dot that could end the name of an upstream job.
         return rest.prefix(ObjectKey.nameBytes + 1).indices
             .filter { rest[$0] == "." && flow.after[String(rest[..<$0])] != nil }
             .map { rest[$0...].dropFirst() }

@@ -32,6 +32,7 @@ extension Format<[String: SecretReference]> {
 extension JobSpec {
     /// Reports secrets that the task uses but the job does not declare.
     static func checkSecrets(_ spec: Self, _ members: MappingMembers<Self>) {
+        // A secret with an invalid reference is missing from `spec`, but is still declared.
         for name in spec.task.secrets.sorted()
         where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {
             members.report(\.secrets, Reasons.jobs.secretUndeclared(name, name.lowercased()))

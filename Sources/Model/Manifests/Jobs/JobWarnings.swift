@@ -54,8 +54,7 @@ extension JobSpec {
             }
     }
 
-    /// Warnings about placeholders in standard input and parameter defaults, which are not
-    /// templates.
+    /// Warnings about placeholders in standard input and parameter defaults, which are plain text.
     private var plainTextWarnings: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key })
@@ -120,6 +119,7 @@ extension JobSpec {
         let isExternal =
             name.hasPrefix(InputName.resultPrefix)
             || RunVariable(rawValue: name)?.isTimerVariable == true
+        // The samples are spellings of numbers that JSON does not allow.
         if let parameter, parameter.kind == .number, parameter.choices.isEmpty,
             !placeholder.isInString,
             parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])

@@ -19,7 +19,7 @@ package enum OutlineCodec {
     private static let workerFields = keptFields(WorkerTask.table)
     private static let specName = Job.name(of: \.spec)
     private static let clusterName = PodTask.name(of: \.site.cluster)
-    private static let placeholderCommand = JSON.bytes(":")
+    private static let placeholderCommand = JSON.bytes(":")  // It does nothing in a shell.
     private static let tenantName = "tenant"
 
     /// Extracts the outline from `body`, a job of `tenant`.
@@ -106,7 +106,7 @@ package enum OutlineCodec {
         _ value: ArraySlice<UInt8>,
         to object: inout [UInt8]
     ) {
-        if object.count > 1 { object.append(UInt8(ascii: ",")) }
+        if object.count > 1 { object.append(UInt8(ascii: ",")) }  // A count of 1 is just `{`.
         object.append(UInt8(ascii: "\""))
         object += key.utf8
         object.append(UInt8(ascii: "\""))

@@ -27,6 +27,7 @@ package struct OwnedFields: Sendable {
         for path in otherTasks + paths {
             let steps = path.split(separator: ".").map(String.init)
             guard kept[steps[0]] != nil else { continue }
+            // Build the merge patch that removes the path, such as `{a: {b: null}}` for `a.b`.
             let removal = steps.reversed().reduce(Value.null) { .object([$1: $0]) }
             kept = kept.patched(by: shape.completing(removal, of: kept))
         }

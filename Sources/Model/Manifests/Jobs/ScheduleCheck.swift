@@ -6,7 +6,7 @@ internal import Vocabulary
 enum ScheduleCheck {
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///
-    /// A stored spec was checked when it was written.
+    /// A stored spec was checked when written, so it is decoded without `zones` and these checks.
     static func complete(_ spec: inout JobSpec, _ members: MappingMembers<JobSpec>) {
         let written = spec
         if let (zone, body) = spec.schedule.flatMap(split) {
@@ -50,6 +50,7 @@ enum ScheduleCheck {
         at location: DocumentLocation
     ) -> Bool {
         do throws(ScheduleError) {
+            // The expression is valid, so only the zone can cause an error.
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
         } catch {

@@ -63,6 +63,7 @@ struct Clause {
         let namesDatesAlike =
             namesDays == other.namesDays && (months == nil) == (other.months == nil)
         let onlyOneHasWindow = (window == nil) != (other.window == nil)
+        // If only one of two intervals has a window, it may be meant for both.
         let mayShareWindow =
             interval != nil && other.interval != nil && !namesDays && onlyOneHasWindow
         return namesTimes && namesDatesAlike && except == nil && !skipsPeriods && !mayShareWindow
@@ -78,6 +79,7 @@ struct Clause {
 
     /// Returns one cron line, or several if the clause's hours have different minutes.
     func cronLines() throws(ParseError) -> [String] {
+        // A bare repetition that cron fields cannot express, such as 7 minutes, becomes `@every`.
         if times == nil, window == nil, minutesPast == nil, days == nil, months == nil,
             except == nil
         {
@@ -184,6 +186,7 @@ struct Clause {
             return unit == .week ? .weekdays([1]) : .dates(["1"])
         }
         let isWeekly = if case .weekdays = days { true } else { false }
+        // A period in weeks needs weekdays, and a longer one days of the month.
         let daysFitPeriod = unit == .day ? !skipsPeriods : isWeekly == (unit == .week)
         guard daysFitPeriod else { throw .unclearDays }
         return days

@@ -74,6 +74,7 @@ struct ClockTime: Equatable {
     /// Whether the time is past midnight, so its day is ambiguous, as in "Friday night at 2".
     var isAfterMidnight: Bool {
         guard half == .night || half == .evening, hour <= 12 else { return false }
+        // This covers 12:00 to 4:59 "at night", and 12:00 to 12:59 "in the evening".
         return hour % 12 < (half == .night ? 5 : 1)
     }
 
@@ -82,8 +83,10 @@ struct ClockTime: Equatable {
     /// Whether this time or `next` might mean the afternoon, as in "9 to 5" and "2 and 5pm".
     func isAmbiguous(before next: Self) -> Bool {
         if next.couldBePM || (next.half == nil && next.hour == 12) {
+            // As written, `next` would not be later than this time, as in "9 to 5".
             return hour <= 12 && next.minuteOfDay <= minuteOfDay
         }
+        // This time would precede `next` even in the afternoon, as in "2 and 5pm".
         return couldBePM && next.half != nil && minuteOfDay + 12 * 60 < next.minuteOfDay
     }
 }

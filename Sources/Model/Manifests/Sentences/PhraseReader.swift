@@ -111,13 +111,14 @@ extension SentenceWords {
             guard counts.allSatisfy({ $0 <= 5 }), !couldBeInterval || next == "of" else {
                 return nil
             }
+            // In cron's notation, `MON#2` is the second Monday of the month, and `MONL` the last.
             let name = Self.weekdays[day].prefix(3).uppercased()
             return [
                 .days(.weekdaysOfMonth(counts.map { name + ($0 == Self.last ? "L" : "#\($0)") }))
             ]
         }
         let dates = counts.map { $0 == Self.last ? "L" : "\($0)" }
-        if accept("weekday") {
+        if accept("weekday") {  // Only the first and last have a cron form: `1W` and `LW`.
             return counts.allSatisfy { $0 <= 1 } ? [.days(.dates(dates.map { $0 + "W" }))] : nil
         }
         let hasWordDay = accept("day")
@@ -219,8 +220,7 @@ extension SentenceWords {
         return [.window(from: start, to: end)]
     }
 
-    /// Parses "at :15", "at minute 15", "at half past", "5 minutes past every hour" or "on the
-    /// hour".
+    /// Parses "at :15", "at minute 15", "at half past", "5 minutes past every hour", "on the hour".
     fileprivate mutating func minutesPast() -> [Phrase]? {
         if accept("on the hour") { return [.minutesPast([0])] }
         accept("at")
@@ -266,6 +266,7 @@ extension SentenceWords {
             half: own ?? half,
             hasLeadingZero: parts[0].hasPrefix("0")
         )
+        // In "every night at 2am", the time is past midnight, so it keeps the period `night`.
         if own == .am, half == .night, hour % 12 < 5 { time.half = .night }
         guard mayBeBare || parts.count == 2 || time.half != nil, time.half != .am || hour <= 12
         else { return nil }

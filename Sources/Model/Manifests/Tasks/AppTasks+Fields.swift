@@ -184,8 +184,7 @@ extension PingTask: Document {
 }
 
 extension Format<String> {
-    /// The format of a ping schedule, which uses the job's zone and cannot set a zone or
-    /// parameters.
+    /// The format of a ping schedule, which uses the job's zone and sets no zone or parameters.
     fileprivate static var pingSchedule: Self {
         let entry = ScheduleList.Entry.table.without([\.parameters]).format.shape
         let shape = ScheduleList.shape(entry: entry)

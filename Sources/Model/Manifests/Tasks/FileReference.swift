@@ -65,7 +65,7 @@ extension Format<String> {
 }
 
 extension Shape {
-    /// This shape as a master accepts it: without ``FileReference``, also in map entries.
+    /// This shape as a master accepts it, with each "text or ``FileReference``" reduced to text.
     package var withoutFileReferences: Shape {
         if case .map(let entry, let count) = self {
             return .map(of: entry.withoutFileReferences, count: count)

@@ -36,7 +36,6 @@ extension Format<String> {
         }
     }
 
-    /// Returns this format, extended to refuse a blank string with `reason`.
     func notBlank(_ reason: Reason) -> Self {
         refined { text, location in location.require(text.contains { !$0.isWhitespace }, reason) }
     }

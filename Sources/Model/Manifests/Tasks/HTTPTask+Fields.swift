@@ -70,7 +70,7 @@ extension HTTPTask: Document {
             example: ["https://billing-2.example:8443"]
         )
         .checked { task, members in
-            // A URL in a secret may be an encrypted one.
+            // Only an `http:` URL may have `http:` fallbacks; one from a secret may be HTTPS.
             guard !task.url.lowercased().hasPrefix("http:"),
                 let plain = task.fallbacks.first(where: { $0.lowercased().hasPrefix("http:") })
             else { return }
@@ -139,8 +139,7 @@ extension HTTPTask: Document {
         ),
     ]
 
-    /// Returns why `name` or the template `text` is invalid in a header, or `nil` if both are
-    /// valid.
+    /// Returns why `name` or the template `text` is invalid in a header; `nil` if both are valid.
     ///
     /// - SeeAlso: RFC 9110, section 5.
     private static func headerError(_ name: String, _ text: String) -> String? {
@@ -243,6 +242,7 @@ private struct CredentialsDocument: Document {
         ),
     ]
 
+    /// Whether there is either a user with a password, or only a token.
     private static func isBasicOrBearer(_ members: MappingMembers<Self>) -> Bool {
         members.has(\.user) == members.has(\.password)
             && members.has(\.user) != members.has(\.token)

@@ -27,7 +27,7 @@ extension JobSpec {
             (name(of: \.timers), spec.timers != nil),
             (FlowSpec.name(of: \.after), !spec.flow.after.isEmpty),
             (FlowSpec.name(of: \.shards), MappingMembers<FlowSpec>(members).has(\.shards)),
-            (TaskKind.message.rawValue, !spec.isOutbox),
+            (TaskKind.message.rawValue, !spec.isOutbox),  // The SQL task is part of a message.
         ]
         let scheduleRuleFields = ScheduleRules.rows.map(\.field.name).filter {
             members[$0] != nil && $0 != ScheduleRules.name(of: \.jitter)

@@ -84,8 +84,7 @@ extension PodTask: Document {
         ),
     ]
 
-    /// Validates only the fields that Rota depends on; Kubernetes checks the rest when it creates
-    /// the Pod.
+    /// Validates only the fields that Rota depends on; Kubernetes checks the rest at creation.
     private static func check(_ spec: Value, at location: DocumentLocation) {
         location.checkSize(of: spec, limit: specBytes)
         // `rota job set` produces such keys from a path like `containers[0].image`.

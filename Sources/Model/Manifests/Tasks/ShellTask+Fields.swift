@@ -60,6 +60,7 @@ extension ShellTask: Document {
         )
         .checked { task, members in task.checkAttachedSize(at: members.location(of: \.files)) },
         Field("shell", \.shell, .path, help: "The shell that runs `command`.", example: "/bin/bash")
+            // Skip `shell` if the task has `argv`, or a `command` that could not be decoded.
             .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
             .encoded { $0.command != nil && $0.shell != blank.shell }
             .checked { _, members in
@@ -232,8 +233,7 @@ extension Format<[String]> {
 }
 
 extension Format<Int> {
-    /// The format of a umask: a string such as `022`, as YAML and JSON would disagree on a number's
-    /// base.
+    /// A umask is a string such as `022`, since YAML and JSON would disagree on a number's base.
     fileprivate static var umask: Self {
         parsed(
             .phrase(forms: ["\"NNN\""], pattern: "^0?[0-7]{3}$"),

@@ -17,8 +17,7 @@ extension JobSpec {
         return (isSameCommand ? [] : shellWarnings) + variableNotes.prefix(Self.variableNoteLimit)
     }
 
-    /// Warnings that the shell may hide a failure, shown only on saving since that is often
-    /// intended.
+    /// Warnings that the shell may hide a failure; that is often intended, so only saves show them.
     package var shellWarnings: [Reason] {
         guard let started = task.shellTask?.effective else { return [] }
         // If `command` has a `#!` line for a shell, the runner splits that line's arguments.
@@ -90,8 +89,7 @@ extension ShellTask {
     /// A failure is hidden by a later command without `set -e`, or by a pipe without `pipefail`.
     fileprivate var hiddenFailureWarnings: [Reason] {
         guard let text = command ?? script?.text, isRunByShell else { return [] }
-        // Code after a here-document or `case` cannot be checked without parsing the shell's
-        // grammar.
+        // Code after a here-document or `case` is ignored, since checking it needs a full parser.
         var code = Self.code(in: text)
         for word in ["<<", "case "] {
             if let found = code.firstRange(of: word) { code.removeSubrange(found.upperBound...) }

@@ -9,6 +9,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
 
     /// This kind's entry in the job's field table, which applies however a run is started.
     var row: ScopedField<JobSpec> {
+        // The field `sql` also affects a message task, whose rows it supplies.
         field.honored(by: .all, tasks: self == .sql ? [.sql, .message] : [self])
     }
 

@@ -12,8 +12,7 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
 
     /// Parses `SOURCE[:TARGET][:ro]`; the target defaults to the source.
     ///
-    /// Returns `nil` unless both are absolute paths without `.` and `..`, and the target is not
-    /// `/`.
+    /// Returns `nil` unless both are absolute paths without `.` or `..`, and the target is not `/`.
     package init?(_ text: String) {
         var parts = text.parts(between: ":")
         isReadOnly = parts.last == "ro"

@@ -20,8 +20,7 @@ enum LegacyPauseText {
         return text
     }
 
-    /// Truncates a part's reason, keeping the words from which ``parts(of:until:)`` derives the
-    /// owner.
+    /// Truncates a user's reason, or a window's up to its label; other reasons identify the owner.
     private static func shortened(_ part: Pause.Part, to limit: Int) -> Pause.Part {
         var part = part
         let label = part.owner.kind == .window ? part.reason.lastIndex(of: "(") : nil

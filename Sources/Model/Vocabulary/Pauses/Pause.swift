@@ -22,7 +22,7 @@ package struct Pause: Hashable, Sendable {
             since: since,
             until: ends.count == parts.count ? ends.max() : nil
         )
-        // One ordinary pause needs no list, and so stays readable for every release.
+        // A single user's pause that `reason` fully encodes needs no list, so any release reads it.
         if parts.map(\.owner) != [.user] || self.parts != parts { storedParts = parts }
     }
 

@@ -52,9 +52,7 @@ package struct ProblemType<each Named: ReasonValue>: Declaring {
     }
 }
 
-/// A sentence without values.
 package typealias PlainSentence = Sentence<>
-/// A refusal without values.
 package typealias PlainProblemType = ProblemType<>
 
 /// The common interface of ``Sentence`` and ``ProblemType``, regardless of their value types.

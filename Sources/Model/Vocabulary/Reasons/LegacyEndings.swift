@@ -2,8 +2,7 @@
 package enum LegacyEndings {
     private static let sentences = StoredSentences(of: Reasons.endings)
 
-    /// The reason prefixes that runners wrote for lost runs whose processes they had ended
-    /// themselves.
+    /// The reason prefixes of lost runs whose processes their runner had ended itself.
     private static let runnerPrefixes = [
         "its node lost its session", "its node was stopped", "the runner of its node was ended",
         "the machine of its node was restarted",
@@ -20,14 +19,14 @@ package enum LegacyEndings {
         return text.contains("its server has not confirmed the end") ? .serverSilent : nil
     }
 
-    /// Infers from a run's reason `text` whether its end is unconfirmed; `task` is `nil` if the job
-    /// is gone.
+    /// Infers from a run's reason whether its end is unconfirmed; a deleted job has no `task`.
     static func unconfirmedEnd(
         ofReason text: String,
         isLost: Bool,
         task: TaskSpec?
     ) -> UnconfirmedEnd? {
         if let recorded = unconfirmedEnd(recordedIn: text) { return recorded }
+        // Only a lost run is in doubt, and not if it never started, was stopped or was given up.
         guard isLost, !text.contains("its handler has stopped"), !text.hasPrefix("not started"),
             !text.contains("has given it up")
         else { return nil }

@@ -25,6 +25,7 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     package func adding(note: Self) -> Self {
         let withNote = Reasons.general.withNote
         guard let (first, rest) = splittingNote else { return withNote(self, note) }
+        // The values nest as (first, (rest, note)), so that the main reason stays at the top.
         let joined = withNote(first, rest.adding(note: note))
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
@@ -104,8 +105,7 @@ extension Reason: ReasonValue {
 }
 
 extension Value {
-    /// This value with strings truncated, and lists cut to the entries that fit the same size
-    /// limit.
+    /// This value with its strings and lists cut to about ``Problem/textBytes`` bytes each.
     fileprivate var bounded: Value {
         switch self {
         case .string(let text): return .string(text.truncated(to: Problem.textBytes))

@@ -50,8 +50,7 @@ package struct StoredSentences: Sendable {
 }
 
 extension Declaration {
-    /// Extracts the values from `text`; each ends at the first match of the literal that follows
-    /// it.
+    /// Extracts the values from `text`; each ends where the literal after it first matches.
     fileprivate func values(in text: String, writtenAs wording: Wording) -> [String: Value]? {
         guard let steps = wording.plainSteps else { return nil }
         var rest = text[...]
@@ -60,7 +59,7 @@ extension Declaration {
             guard rest.hasPrefix(step.literal) else { return nil }
             rest = rest.dropFirst(step.literal.count)
             guard let (name, type) = values.first(where: { $0.name == step.name }) else { break }
-            let next = steps[index + 1].literal
+            let next = steps[index + 1].literal  // The last step has no value, so one follows.
             guard let end = next.isEmpty ? rest.endIndex : rest.firstRange(of: next)?.lowerBound,
                 let value = type.value(parsing: String(rest[..<end]))
             else { return nil }

@@ -17,8 +17,7 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
     struct Step: Sendable {
         let literal: String
         var name: String?
-        /// The options after the placeholder's name: a list separator, or a singular and a plural
-        /// word.
+        /// The options after the name: a list separator, or a singular and a plural word.
         var forms: [String] = []
     }
 
@@ -32,6 +31,7 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
     package init(stringLiteral text: String) {
         self.text = text
         let parts = text.parts(between: "[[").flatMap { $0.parts(between: "]]") }
+        // Brackets do not nest, so the parts at odd indices are those inside them.
         segments = parts.enumerated().map { slot, part in
             (part.parts(between: "||").map(Self.steps), !slot.isMultiple(of: 2))
         }

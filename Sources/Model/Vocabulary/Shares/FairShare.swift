@@ -42,6 +42,7 @@ package struct FairShare: Equatable, Sendable {
         let tenantRoom =
             amongTenants ? share(of: openToTenant, leavesOne: true) - held.ofTenant : free
         let halfOfReserve = max(1, openToTenant / divisor / 2)
+        // The tenant's share is used up, but a holder without a place may borrow from the reserve.
         if tenantRoom <= 0, lendsReserve, free > halfOfReserve {
             return Room(count: held.own == 0 ? 1 : 0, isTenantFull: false)
         }

@@ -64,7 +64,7 @@ package struct AvailableBuilds: Equatable, Sendable {
         fallback: BuildFallback = .allowed
     ) -> Int? {
         let hasGivenUp = hasGivenUp(on: build, after: wait, deadline: deadline, fallback: fallback)
-        let lowest = hasGivenUp && fallback != .exhausted ? 0 : build
+        let lowest = hasGivenUp && fallback != .exhausted ? 0 : build  // 0 admits any build.
         guard let chosen = free.filter({ $0 >= lowest && $1 > 0 }).keys.min() else { return nil }
         free[chosen]? -= 1
         return lowest
@@ -78,7 +78,7 @@ package struct AvailableBuilds: Equatable, Sendable {
         fallback: BuildFallback
     ) -> Bool {
         guard newestHere < build else { return false }
-        // The timer has already waited before an earlier attempt.
+        // No node has the build, and the timer has already waited for it once.
         if newest < build, fallback != .allowed { return true }
         let limit = newest >= build ? Self.waitForPresent : Self.waitForAbsent
         guard let deadline else { return wait >= limit }

@@ -20,6 +20,7 @@ package struct TimerFailure: Equatable, Sendable {
         let words = message.prefix { !$0.isNewline }.split(separator: " ").map { word in
             word.contains(where: \.isNumber) || String(word).containsWords(key.text) ? "*" : word
         }
+        // A leading `*` is dropped, unless no other word would be left.
         let fromFirstWord = words.drop { $0 == "*" }.nonEmpty ?? words[...]
         let label = fromFirstWord.joined(separator: " ").sanitized
         self.init(String(label.prefix(Self.labelLength)), message: message)
@@ -60,7 +61,7 @@ extension TimerRecord {
             let label = "refused: \(text)".prefix(TimerFailure.labelLength)
             return TimerFailure(String(label), message: text)
         }
-        let last = attempts.suffix(started).last { !$0.state.isOpen }
+        let last = attempts.suffix(started).last { !$0.state.isOpen }  // Only in the current round.
         let isExplainedByLastAttempt = last?.finishedAt == at && last?.state != .lost
         if mayHaveCompleted, !isExplainedByLastAttempt {
             return TimerFailure("may have run before a restore")

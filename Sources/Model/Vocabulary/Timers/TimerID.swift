@@ -65,10 +65,9 @@ package struct TimerHash: Hashable, Comparable, Sendable {
 
     package init(_ rawValue: Int64) { self.rawValue = rawValue }
 
-    /// Extracts the hash from `run`, assuming that it is a timer's; returns `nil` if the ID is
-    /// malformed.
+    /// Extracts the hash from `run`, which must be a timer's; `nil` if the ID is malformed.
     package init?(of run: RunID) {
-        guard let number = run.number(in: 10..<20) else { return nil }
+        guard let number = run.number(in: 10..<20) else { return nil }  // 10 digits of 5 bits.
         rawValue = Int64(number)
     }
 
@@ -107,8 +106,7 @@ package struct ClaimNonce: Hashable, Sendable {
 }
 
 extension RunID {
-    /// Creates a timer's run ID: a ULID with the timer's hash and the claim's nonce as its random
-    /// bits.
+    /// Creates a timer's run ID: a ULID whose random bits are the hash and the claim's nonce.
     package init(at now: Instant, _ keyHash: TimerHash, _ nonce: ClaimNonce) {
         // Each word supplies its high 40 bits: 40 of the hash, then its other 10 and the nonce.
         let keyHash = UInt64(keyHash.rawValue)

@@ -1,6 +1,5 @@
 // A timer, as the store keeps it.
 
-/// The lifecycle state of a timer.
 package enum TimerState: String, CaseIterable, Hashable, Sendable {
     /// Waiting for its due time or its next attempt.
     case waiting
@@ -142,8 +141,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var retries = 0
     /// The number of attempts that were retries after the loss of a node.
     package var losses = 0
-    /// The due time at the first claim, from which the start deadline is counted even if a node
-    /// releases the timer and it is claimed again.
+    /// The due time at the first claim; the start deadline counts from it even after a release.
     package var firstDueTime: Instant?
     /// The retained attempts of all rounds, oldest first.
     package var attempts: [TimerAttempt] = []
@@ -153,7 +151,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var isStopped = false
     /// Whether an outbox row has cancelled it last, so that a later row may set it again.
     ///
-    /// Any other cancellation may have overtaken the row that it was meant for, and so holds.
+    /// Any other cancellation holds, since it may have arrived before the row that sets the timer.
     package var isCancelledByOutbox = false
     /// Whether the timer came due in a period whose records the store lost, as by a restore.
     package var mayHaveRun = false
@@ -208,6 +206,7 @@ package struct TimerRecord: Equatable, Sendable {
             kill: attempt.kill
         )
         record.values.results = attempt.results
+        // The parameters are those of this round, whose attempts are the last `started` ones.
         if !plan.data.parameters.isEmpty, attempts.suffix(started).contains(attempt) {
             record.values.inputs = InputName.inputs(ofParameters: plan.data.parameters)
         }

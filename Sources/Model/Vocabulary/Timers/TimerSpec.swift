@@ -4,8 +4,7 @@
 package struct TimerSpec: Hashable, Sendable {
     package static let shortestKeep = Duration.seconds(60)
 
-    /// How long a done or cancelled timer is kept; expired ones stay as long as the job accepts
-    /// timers.
+    /// How long a done or cancelled timer is kept; expired ones stay while the job accepts timers.
     package var keep = Duration.seconds(86_400)
     /// How late a timer's first attempt may start; with `nil`, timers never expire.
     package var deadline: Duration?
@@ -15,8 +14,7 @@ package struct TimerSpec: Hashable, Sendable {
     package init() {}
 }
 
-/// A job's webhook: how requests are authenticated, filtered and turned into timers that start the
-/// job.
+/// A job's webhook: how requests are authenticated, filtered and turned into the job's timers.
 package struct HookSpec: Hashable, Sendable {
     /// The signature scheme that authenticates a request.
     package enum Scheme: String, CaseIterable, Sendable {

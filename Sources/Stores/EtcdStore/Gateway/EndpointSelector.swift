@@ -55,8 +55,7 @@ struct EndpointSelector: Equatable, Sendable {
         if current == index { current = (index + 1) % count }
     }
 
-    /// Records a member's response; returns `false` if its cluster differs from that of earlier
-    /// ones.
+    /// Records a member's response; returns `false` if earlier ones came from another cluster.
     mutating func recordSuccess(_ name: String, cluster reported: UInt64) -> Bool {
         if let cluster, cluster != reported { return false }
         cluster = reported

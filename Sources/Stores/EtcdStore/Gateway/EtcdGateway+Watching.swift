@@ -42,8 +42,7 @@ extension EtcdGateway {
         return httpCall(endpoint, "/v3/watch", writer.bytes, token, timeout: limit)
     }
 
-    /// Waits for the first line with an event or a cancellation; the stream's first line has
-    /// neither.
+    /// Waits for the first line with an event or a cancellation; the opening line has neither.
     private func wait(for call: HTTPCall) async -> Bool {
         let (signal, continuation) = AsyncStream<Bool>.makeStream()
         return await withTaskGroup(of: Void.self) { group in

@@ -37,8 +37,7 @@ final class EtcdGateway: Sendable {
     private let callTimeout: Duration
     private let state: Mutex<State>
 
-    /// Creates a gateway whose requests time out if the full response takes longer than
-    /// `callTimeout`.
+    /// Creates a gateway that waits at most `callTimeout` for each full response.
     init(_ settings: EtcdSettings, callTimeout: Duration) {
         self.settings = settings
         self.callTimeout = callTimeout
@@ -84,8 +83,7 @@ final class EtcdGateway: Sendable {
         }
     }
 
-    /// Sends `body` to each member in turn, until one responds or the request may have been
-    /// applied.
+    /// Sends `body` to each member in turn, until one responds or may have applied the request.
     func call<Answer: Sendable>(
         _ path: String,
         _ body: [UInt8],
@@ -140,8 +138,7 @@ final class EtcdGateway: Sendable {
         }
     }
 
-    /// Verifies that a member is in the expected cluster and not behind, before anything is written
-    /// to it.
+    /// Verifies, before any write to it, that a member is in the expected cluster and not behind.
     ///
     /// It uses a linearizable read, whose revision is the newest acknowledged to any client.
     private func verify(_ endpoint: String) async throws(GatewayError) {

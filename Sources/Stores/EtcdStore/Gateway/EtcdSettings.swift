@@ -8,8 +8,7 @@ package struct EtcdSettings: Sendable {
     /// The prefix of all keys, without its trailing slash.
     package var prefix: String
     package var isEncrypted = false
-    /// The authorities that the members' certificates must be signed by, a PEM file; `nil`: the
-    /// system's.
+    /// The PEM file of authorities that sign the members' certificates; `nil` uses the system's.
     package var caFile: String?
     /// The PEM files of the client certificate and its key, if etcd requires one.
     package var certificateFile: String?
@@ -18,8 +17,7 @@ package struct EtcdSettings: Sendable {
     package var password: String?
     /// Reads the URL again, if it comes from a file.
     var currentURL: (@Sendable () -> String?)?
-    /// Overrides the store's clock; `nil` uses this machine's, capped by the time in etcd's
-    /// responses.
+    /// Overrides the store's clock; `nil` uses this machine's, capped by the time etcd reports.
     package var clock: (@Sendable () -> Instant)?
     /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)

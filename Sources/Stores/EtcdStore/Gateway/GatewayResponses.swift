@@ -3,12 +3,10 @@
 /// The header of every etcd response.
 struct EtcdResponseHeader: Equatable, Sendable {
     var cluster: UInt64 = 0
-    /// The newest revision of the whole key space; `nil` if it would be only one member's local
-    /// view.
+    /// The newest revision of the whole key space; `nil` if only one member's local view is known.
     var revision: Int64? = 0
 }
 
-/// One key with its value and metadata.
 struct KeyEntry: Equatable, Sendable {
     var key = EtcdKey([])
     var value: [UInt8] = []
@@ -21,7 +19,6 @@ struct KeyEntry: Equatable, Sendable {
     var lease: Int64 = 0
 }
 
-/// The result of a range read.
 struct RangeResponse: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// Whether `limit` cut something off.
@@ -38,7 +35,6 @@ enum OperationResponse: Equatable, Sendable {
     case nested(isSuccess: Bool, [OperationResponse])
 }
 
-/// The result of a transaction.
 struct TransactionResponse: Equatable, Sendable {
     var header = EtcdResponseHeader()
     /// Whether all conditions held, so that the `success` branch ran rather than `failure`.

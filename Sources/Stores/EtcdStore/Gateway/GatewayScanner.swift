@@ -1,5 +1,4 @@
-// A parser that reads the gateway's JSON directly into typed results, without building a value
-// tree.
+// Parses the gateway's JSON directly into typed results, without building a value tree.
 
 internal import Vocabulary
 
@@ -69,7 +68,7 @@ struct GatewayScanner {
         Int64(bitPattern: try unsigned())
     }
 
-    /// Parses an unsigned 64-bit integer, quoted or not, as used for IDs.
+    /// Parses a 64-bit integer, quoted or not; a negative one is returned in two's complement.
     mutating func unsigned() throws -> UInt64 {
         skipSpace()
         let isQuoted = accept(UInt8(ascii: "\""))

@@ -103,8 +103,7 @@ enum KeyOperation: Equatable, Sendable {
 /// may be written twice in one branch, nested ones included.
 /// <https://etcd.io/docs/v3.4/learning/api/#transaction>
 struct EtcdTransaction: Equatable, Sendable {
-    /// The limit on conditions or operations; a nested level's count is added to those of its
-    /// parents.
+    /// The limit on conditions or operations; a nested level's count is added to its parents'.
     static let width = 128
 
     var conditions: [KeyCondition] = []

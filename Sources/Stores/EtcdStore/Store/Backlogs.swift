@@ -14,13 +14,12 @@ struct Backlogs {
 }
 
 extension EtcdLeaseStore {
-    /// Loads every pending start into `slice`, a partial copy of the store; returns the revision
-    /// read.
+    /// Loads all pending starts into `slice`, a partial store copy; returns the revision read.
     func loadAllWaiting(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
         let known = backlogs
         var found = Backlogs()
         var range = KeyRange.all(under: keys.waiting, limit: Backlogs.pageSize)
-        var compared: Set<UID> = []
+        var compared: Set<UID> = []  // The jobs whose cached starts have been checked.
         while true {
             let page = try await read([range], at: found.revision)
             if found.revision == 0 { found.revision = page.revision }
@@ -47,8 +46,7 @@ extension EtcdLeaseStore {
         return found.revision
     }
 
-    /// Returns the job's cached pending starts after `pendingStart`, or none if etcd says that any
-    /// changed.
+    /// Returns the job's cached starts after `pendingStart`, or none if any has changed in etcd.
     private func rest(
         of known: Backlogs,
         after pendingStart: PendingStart,
@@ -65,6 +63,7 @@ extension EtcdLeaseStore {
         )
         changes.writtenSince = known.revision + 1
         let response = try await read([changes], at: revision).responses[0]
+        // No entries means no writes since then; `count` covers all keys, so it shows deletions.
         return response.entries.isEmpty && response.count == rest.count ? Array(rest) : []
     }
 

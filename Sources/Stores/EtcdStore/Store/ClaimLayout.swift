@@ -29,7 +29,8 @@ enum ClaimLayout {
 
     /// Adds the writes of `jobs` and `shared` to `transaction`, keeping its conditions.
     ///
-    /// `isLost` builds the condition that another writer has changed a job since it was read.
+    /// `isLost` builds the condition that another writer has changed a job since it was read. A
+    /// `width` is what remains of etcd's limit on operations after the enclosing levels.
     func fill(
         _ transaction: inout EtcdTransaction,
         with jobs: [JobWrite],

@@ -37,6 +37,7 @@ extension EtcdLeaseStore {
                 let (model, verdicts) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.backfill(order, id: id, author: author, at: now)
                 }
+                // Every change advances a counter, so equal counters leave nothing to write.
                 guard model.counters != slice.model.counters else { return verdicts }
                 let request = (dedupKeys, RequestOutcomeValue.backfill(verdicts))
                 if try await writeOrWait(slice, model, writes, recording: request, in: &turn) {

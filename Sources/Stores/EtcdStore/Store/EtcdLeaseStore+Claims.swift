@@ -88,6 +88,7 @@ extension EtcdLeaseStore {
                     isCached = false
                     continue
                 }
+                // `load` may have recovered every outcome from an earlier attempt.
                 if attempt.open.isEmpty, !attempt.items.isEmpty { return }
                 let (model, decided) = try await decide(attempt, on: &slice)
                 let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
@@ -172,7 +173,7 @@ extension EtcdLeaseStore {
         if slice.isInFlow {
             transaction.success = shared
             let lost = try await send(transaction, jobs, delta, slice, model, .eachJob, in: &turn)
-            guard let lost else { return }
+            guard let lost else { return }  // Nothing was written, so the items stay open.
             attempt.hasWritten = true
             return attempt.settle(decided) { !lost.contains($0.job) }
         }
@@ -190,6 +191,7 @@ extension EtcdLeaseStore {
         let revision = response.header.revision ?? 0
         let jobSteps = layout.steps(of: response, after: shared.count)
         let lost = cache.remember(jobs, jobSteps, at: revision)
+        // An unguarded transaction makes its shared writes even if it loses every job.
         if lost.count < jobs.count || layout == .unguarded { attempt.hasWritten = true }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
@@ -217,8 +219,7 @@ extension EtcdLeaseStore {
         return slice
     }
 
-    /// Reads what is needed to decide the open items, and adopts any outcomes of an earlier
-    /// attempt.
+    /// Reads what is needed to decide the open items, and adopts the outcomes of earlier attempts.
     private func load(
         for attempt: inout ClaimAttempt,
         _ dedupKeys: [EtcdKey]
@@ -235,6 +236,7 @@ extension EtcdLeaseStore {
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
         try add(counters: reading.responses[1], in: &slice)
         slice.revision = reading.revision
+        // The responses are the session (0), counters (1), `dedupKeys` (2, 3), quotas (4) and jobs.
         let kept = try recordedResult(dedupKeys, reading.responses[2..<4], in: &slice)
         try add(jobs, Array(reading.responses[5...]), in: &slice)
         try await loadQuotas(reading.responses[4], at: reading.revision, into: &slice)
@@ -270,8 +272,7 @@ extension EtcdLeaseStore {
         attempt.recover(attempt.openItems.outcomes(of: runs, by: attempt.session, digests))
     }
 
-    /// Returns the digest of the job definition that `run` was granted; `nil` if it is no longer
-    /// known.
+    /// Returns the digest of the job definition that `run` was granted; `nil` if no longer known.
     private func digest(
         of run: RunRecord,
         _ model: StoreModel

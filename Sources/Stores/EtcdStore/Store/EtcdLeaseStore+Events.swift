@@ -37,7 +37,7 @@ struct ClaimsValue: StoredValue {
                 continue
             }
             jobs[index].events = []
-            jobs[index].operations.removeLast()
+            jobs[index].operations.removeLast()  // The last one writes the job's event key.
             runs += opened.map(\.id)
         }
     }
@@ -109,6 +109,7 @@ extension EtcdLeaseStore {
         let found = try await read(claims.runs.map { .one(keys.run($0)) }, at: state.modified)
         var events: [RunEvent] = []
         for (id, response) in zip(claims.runs, found.responses) {
+            // The claim of a run succeeded only if the same transaction created the run's key.
             guard let entry = response.entries.first, entry.created == state.modified else {
                 continue
             }

@@ -35,7 +35,7 @@ extension EtcdLeaseStore {
         return jobs
     }
 
-    /// The newest closed run of each of `jobs`, where that has failed.
+    /// The newest closed run of each of `jobs`, where that has failed; `revision` 0 is the latest.
     func lastFailures(
         of jobs: Set<UID>,
         at revision: Int64 = 0

@@ -55,12 +55,12 @@ extension EtcdLeaseStore {
                     if case .recorded = outcome { true } else { false }
                 }
                 isCached = false
-                // Cached data may be stale, so rely on it only for outcomes that the write
-                // verifies.
+                // Cached data may be stale, so use it only for outcomes that the write verifies.
                 if cached != nil, !endsAll || slice.movesPulses(model) { continue }
                 let failed = try await write(slice, model, .eachJob, in: &turn)
                 for (index, outcome) in zip(open, decided) {
                     let job = slice.model.runs[completions[index].run]?.record.key.job
+                    // An outcome stays open for a retry unless its job was written.
                     guard let failed else { continue }
                     if let job, failed.contains(job) { continue }
                     outcomes[index] = outcome
@@ -72,8 +72,7 @@ extension EtcdLeaseStore {
 
     /// Writes how `model` differs from `slice`, the data read from etcd, if `conditions` hold.
     ///
-    /// - Returns: The jobs that conflicted with another writer; `nil` if nothing was written at
-    ///   all.
+    /// - Returns: The jobs that conflicted with another writer; `nil` if nothing was written.
     func write(
         _ slice: EtcdSlice,
         _ model: StoreModel,
@@ -96,6 +95,7 @@ extension EtcdLeaseStore {
         if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }
         transaction.success += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
         let first = transaction.success.count
+        // A nested transaction gets what the outer one leaves of etcd's limit.
         let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
         transaction.success += jobs.map { $0.nested(width: width) }
         guard !transaction.success.isEmpty else { return [] }
@@ -226,8 +226,8 @@ extension EtcdLeaseStore {
 
     package func closeSession(_ session: SessionID) async throws(StoreError) {
         try await ready()
-        let nonce = random.next()
-        var isOurs = false
+        let nonce = random.next()  // Identifies this call's write if its response is lost.
+        var isOurs = false  // Whether this call has ended the session.
         var batch = Self.completionsPerWrite
         return try await withTurn("closing session \(session)") { turn throws(StoreError) in
             while true {
@@ -241,8 +241,7 @@ extension EtcdLeaseStore {
                 }
                 let value = try decoding("session \(session)") { try SessionValue(entry.value) }
                 if let end = value.end {
-                    // The open runs of an expired session are left to the node that takes them
-                    // over.
+                    // An expired session's open runs are left to the node that takes them over.
                     isOurs = isOurs || end.nonce == nonce
                     guard isOurs, !slice.model.openRuns.isEmpty else { return }
                 }

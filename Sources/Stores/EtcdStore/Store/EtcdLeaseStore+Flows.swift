@@ -61,7 +61,7 @@ extension EtcdLeaseStore {
         let unrecorded = request?.keys.map(slice.unchanged) ?? []
         let record = request.map { [KeyOperation.put($0.keys[0], $0.outcome.bytes)] } ?? []
         let failed = try await write(slice, model, .whole, if: unrecorded, with: record, in: &turn)
-        if failed != [] { try await wait(for: &turn) }
+        if failed != [] { try await wait(for: &turn) }  // `nil` means that nothing was written.
         return failed == []
     }
 
@@ -188,7 +188,7 @@ extension EtcdLeaseStore {
             return nil
         }
         for (write, step) in zip(writes, response.responses.suffix(writes.count)) {
-            if case .nested(isSuccess: true, _) = step { continue }
+            if case .nested(isSuccess: true, _) = step { continue }  // This group was written.
             turn.recordConflict(write.group)
             lost.formUnion(write.group.jobs)
         }

@@ -4,8 +4,7 @@ package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Reads the store's identity, even after an outage; it goes through consensus, so it is never
-    /// stale.
+    /// Reads the store's identity, even after an outage, through consensus so it is never stale.
     package func identify() async throws(StoreError) -> StoreIdentity {
         if !reachability.isReachable { resetCaches() }
         let known = try await findIdentity()
@@ -113,6 +112,7 @@ extension EtcdLeaseStore {
     /// Ends every live session, and writes the key that keeps new ones from being opened.
     private func endAllSessions(at now: Instant) async throws(StoreError) {
         while true {
+            // One transaction ends at most 30 sessions, because etcd limits its operations.
             let reading = try await read([
                 .all(under: keys.liveSession, limit: 30), .one(keys.accepting),
             ])
@@ -126,6 +126,7 @@ extension EtcdLeaseStore {
                     (SessionID(try keys.lastNumber(entry.key)), try SessionValue(entry.value))
                 }
                 transaction.conditions.append(.version(entry.key, entry.version))
+                // The nonce is 0 because this call never needs to recognize its own write.
                 transaction.success += end(id, value, beat: entry.beat, at: now, nonce: 0)
             }
             _ = try await send(transaction)
@@ -184,7 +185,6 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// Returns the value of the job list's head key for `model`.
     func headValue(of model: StoreModel) -> HeadValue {
         HeadValue(
             epoch: model.epoch,

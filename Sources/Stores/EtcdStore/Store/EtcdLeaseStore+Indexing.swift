@@ -35,6 +35,7 @@ extension EtcdLeaseStore {
             let new = Array(changes.written.values)
             try await write(indexWrites(from: old, to: new, at: revision), in: &update)
         } else {
+            // The changes cannot be read, so delete the index and build it again.
             update.state = RunIndexState(resumeKey: keys.runs.bytes)
             try await allPages(under: keys.runIndex, size: 5_000, .keysOnly) { entries in
                 try await write(entries.map { .delete($0.key) }, in: &update)
@@ -53,6 +54,7 @@ extension EtcdLeaseStore {
             entries in
             let runs = try entries.map(runRecord)
             try await write(indexWrites(from: [], to: runs, at: revision), in: &update)
+            // Appending a zero byte gives the lowest key after `last`.
             if let last = entries.last { update.state.resumeKey = last.key.bytes + [0] }
             pagesLeft -= 1
             return pagesLeft > 0
@@ -88,13 +90,12 @@ extension EtcdLeaseStore {
         return wanted.map { KeyOperation.put($0, []) } + outdated.map(KeyOperation.delete)
     }
 
-    /// Writes `operations` in small transactions that each save the state; at least one is always
-    /// sent.
+    /// Writes `operations` in one or more small transactions, each of which saves the state.
     private func write(
         _ operations: [KeyOperation],
         in update: inout IndexUpdate
     ) async throws(StoreError) {
-        let size = EtcdTransaction.width - 1
+        let size = EtcdTransaction.width - 1  // One operation saves the state.
         for start in stride(from: 0, to: max(1, operations.count), by: size) {
             let batch = Array(operations[start...].prefix(size))
             let response = try await send(

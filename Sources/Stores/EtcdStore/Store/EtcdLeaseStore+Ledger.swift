@@ -31,7 +31,7 @@ extension EtcdLeaseStore {
                 model.countWrite()
                 try await post(writes, &slice, &model)
                 if try await write(slice, model, .whole, in: &turn) != nil { return }
-                try await wait(for: &turn)
+                try await wait(for: &turn)  // Another writer came first, so try again.
             }
         }
     }
@@ -101,8 +101,7 @@ extension EtcdSlice {
         }
     }
 
-    /// The conditions that each tenant still has no quota, or has started nothing since the slice
-    /// was read.
+    /// The conditions that each tenant still has no quota, or has started nothing since the read.
     var quotaConditions: [KeyCondition] {
         model.tenants.sorted().map { tenant in
             let isLimited = model.runningByTenant[tenant] != nil

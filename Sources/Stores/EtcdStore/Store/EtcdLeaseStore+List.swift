@@ -58,8 +58,7 @@ extension EtcdLeaseStore {
 
     // MARK: What a commit reads
 
-    /// Loads the data that `edits` affect, or returns the request's deduplication record if it has
-    /// one.
+    /// Loads the data that `edits` affect, or returns the request's deduplication record, if any.
     private func load(
         _ edits: [ObjectEdit],
         _ dedupKeys: [EtcdKey],
@@ -72,6 +71,7 @@ extension EtcdLeaseStore {
         )
         try decoding("the job list's head") { try slice.add(head: first.responses[0]) }
         try add(counters: first.responses[1], in: &slice)
+        // Responses 2 and 3 are those of the two `dedupKeys`; the objects follow.
         if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
             return kept
         }

@@ -1,5 +1,4 @@
-// Loads jobs, runs and pending starts into a slice: the in-memory part of the store that a call
-// needs.
+// Loads jobs, runs and pending starts into a slice: the in-memory part of the store a call needs.
 
 internal import LockLease
 internal import Vocabulary
@@ -66,8 +65,7 @@ extension EtcdLeaseStore {
 
     func add(waiting entry: KeyEntry, in slice: inout EtcdSlice) throws(StoreError) {
         let waiting = try decode(waiting: entry)
-        // Ignore pending starts of a deleted job: a race with the deletion may have left one
-        // behind.
+        // Ignore pending starts of a deleted job: a race with the deletion may have left one.
         guard slice.model.jobs[waiting.pendingStart.key.job]?.cursor.isDeleted != true else {
             return
         }
@@ -134,6 +132,7 @@ extension EtcdLeaseStore {
     ) throws(StoreError) -> RequestOutcomeValue? {
         var found: RequestOutcomeValue?
         for (key, response) in zip(dedupKeys, responses) {
+            // Both keys are added to the slice, but only the first result is decoded.
             guard let entry = slice.add(key, response), found == nil else { continue }
             found = try decoding("a request's stored result") {
                 try RequestOutcomeValue(entry.value)

@@ -44,6 +44,7 @@ extension EtcdLeaseStore: MoveTarget {
         var model = slice.model
         try model.insert(moved: items)
         let delta = StoreDelta(from: slice.model, to: model)
+        // `jobs` is empty unless the items are runs, starts or skips.
         var operations =
             jobs.isEmpty
             ? slice.policyWrites(delta)
@@ -51,6 +52,7 @@ extension EtcdLeaseStore: MoveTarget {
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         operations += delta.ledgerOperations(keys)
         for case .request(let id, let outcome) in items {
+            // The first of the keys is the one in the current time bucket.
             operations.append(.put(requestKeys(id)[0], RequestOutcomeValue.moved(outcome).bytes))
         }
         if let job = items.first?.timerJob {

@@ -60,6 +60,7 @@ extension EtcdLeaseStore {
         let first = try await read(
             ([keys.object(job), keys.counters] + dedupKeys).map(KeyRange.one)
         )
+        // The responses are the object, the counters, and the request's two keys.
         if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
             return kept
         }

@@ -17,8 +17,7 @@ extension EtcdLeaseStore {
         try await pruneRequests()
         try await deleteReservations()
         do throws(StoreError) { try await updateRunIndex() } catch {
-            // A full etcd accepts deletions but no index writes. Claims already report that it is
-            // full.
+            // A full etcd accepts deletions but no index writes. Claims already report that state.
             guard case .full = error else { throw error }
         }
         return count
@@ -118,7 +117,7 @@ extension EtcdLeaseStore {
         _ jobs: [UID: EtcdSlice.StoredJob],
         before oldest: Instant
     ) async throws(StoreError) -> Int {
-        var kept = Set(jobs.keys)
+        var kept = Set(jobs.keys)  // A job's tombstone stays until its data is purged.
         for (uid, stored) in jobs.sorted(by: { $0.key < $1.key }) {
             guard let deletedAt = stored.policy?.deletedAt, deletedAt < oldest,
                 stored.cursor?.open.count == 0
@@ -145,8 +144,7 @@ extension EtcdLeaseStore {
         return removed
     }
 
-    /// Deletes a deleted job's remaining data, and saves its fencing token for any job that reuses
-    /// the name.
+    /// Removes a deleted job's data, and saves its fencing token for any job that reuses the name.
     private func purge(_ uid: UID, _ stored: EtcdSlice.StoredJob) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
         try await removeAll(under: keys.closed(of: uid)) { [keys.run(try closedRun($0).0)] }
@@ -190,7 +188,7 @@ extension EtcdLeaseStore {
             let slice = try await readHead()
             var head = slice.head
             let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
-            guard first > 0 else { return 0 }
+            guard first > 0 else { return 0 }  // `first` is the newest commit to delete.
             if UInt64(first) > head.prunedThrough {
                 head.prunedThrough = UInt64(first)
                 let isUnchanged = slice.unchanged(keys.head)

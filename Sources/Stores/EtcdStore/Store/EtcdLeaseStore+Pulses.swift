@@ -50,17 +50,16 @@ extension EtcdLeaseStore {
         return try await readPulse().pulse
     }
 
-    /// Sends `transaction`, which must include the ``EtcdSlice/pulseWrite(to:)`` of `model`, if
-    /// any.
+    /// Sends `transaction`, which must include any ``EtcdSlice/pulseWrite(to:)`` of `model`.
     ///
-    /// If that step could not raise the counters, they are raised afterwards for members running
-    /// 0.2.0.
+    /// If that step could not raise the counters, they are raised afterwards for 0.2.0 members.
     func send(
         _ transaction: EtcdTransaction,
         movingPulsesOf slice: EtcdSlice,
         to model: StoreModel
     ) async throws(StoreError) -> TransactionResponse {
         let response = try await send(transaction)
+        // The response has the counters only if the step took its failure branch, which reads them.
         guard slice.movesPulses(model), let entry = response.responses.entry(of: keys.counters),
             let found = ifValid({ try CounterValue(entry.value) })
         else { return response }
@@ -71,7 +70,7 @@ extension EtcdLeaseStore {
     /// Raises the counters to at least `wanted`, unless another process already has.
     private func raiseCounters(from found: CounterValue, to wanted: CounterValue) async {
         var known = found
-        // Each lost round means that another process raised one of the two counters.
+        // A round returns an entry only if it was lost, because another process raised a counter.
         for _ in 0..<settings.attemptLimit {
             var raised = known
             raised.startPulse = max(known.startPulse, wanted.startPulse)

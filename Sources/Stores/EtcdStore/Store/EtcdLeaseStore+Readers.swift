@@ -16,6 +16,7 @@ extension EtcdLeaseStore {
     func revisionToCompact(upTo wanted: Int64) async throws(StoreError) -> Int64 {
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
         let epoch = try epoch(reading.responses[0])
+        // This is the revision at which events were last written.
         let last = reading.responses[1].entries.map(\.modified).max() ?? 0
         let behind = try await readerPositions().filter {
             $0.epoch == epoch && $0.commit < min(last, wanted)

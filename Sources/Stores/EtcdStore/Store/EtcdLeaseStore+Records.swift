@@ -47,6 +47,9 @@ extension EtcdLeaseStore {
     }
 
     /// Lists the matching runs of one job, merging its open and closed ones newest first.
+    ///
+    /// A long scan of the closed runs tries each index that applies once: that of failures, which
+    /// replaces the result, and that of scheduled times, which supplies the `older` runs.
     private func runs(
         of job: UID,
         _ filter: RunFilter,
@@ -236,6 +239,9 @@ extension EtcdLeaseStore {
     }
 
     /// Searches backward in periods that are short enough to read, since etcd pages upwards only.
+    ///
+    /// The first period is the whole past. One with more than `limit` skips is at least halved and
+    /// read again. After any other, `width`, the longest period in milliseconds, grows eightfold.
     package func newestSkips(
         of job: UID,
         through end: Instant,

@@ -41,6 +41,7 @@ extension EtcdLeaseStore {
         guard !operations.isEmpty else { return true }
         // Conditions and operations share etcd's limit, so leave room for a condition per record.
         let operationLimit = EtcdTransaction.width - Self.restoreBatchSize
+        // The batch creates these cursors, so it must fail if one exists by now.
         let areNew = delta.cursors.put.map { KeyCondition.isAbsent(keys.cursor($0.key)) }
         return try await send(
             EtcdTransaction.grouped(operations, width: operationLimit),

@@ -24,8 +24,7 @@ struct RunChanges {
 }
 
 extension EtcdLeaseStore {
-    /// Returns the changes missing from the index, or `nil` if it is unusable and all records must
-    /// be read.
+    /// Returns the changes that the index lacks; `nil` if it is unusable and all must be read.
     func unindexedChanges() async throws(StoreError) -> RunChanges? {
         let now = try await read([.one(keys.runIndexState)])
         let state = RunIndexState(now.responses[0])
@@ -107,7 +106,7 @@ extension EtcdLeaseStore {
         _ limit: Int
     ) async throws(StoreError) -> [RunRecord]? {
         guard let changes = try await unindexedChanges() else { return nil }
-        // A time has the same length in every key.
+        // Times have a fixed length in keys, so the run id always begins where `start` ends.
         let start = keys.scheduledRuns(of: job, at: filter.through ?? .endOfTime)
         var found: [RunRecord] = []
         try await pages(

@@ -23,8 +23,7 @@ extension EtcdLeaseStore {
             }
             if let entry = reading.responses[0].entries.first {
                 let view = try await view(ofLive: entry, at: reading.revision)
-                // The session is ours if an earlier attempt of this call was applied but its
-                // response was lost.
+                // The session is ours if an earlier attempt was applied but its response was lost.
                 if let (view, value) = view {
                     if value.nonce == nonce { return view.id }
                     throw .nodeNameInUse(view)
@@ -70,7 +69,7 @@ extension EtcdLeaseStore {
         at revision: Int64
     ) async throws(StoreError) -> (SessionView, SessionValue)? {
         let id = try decoding("the session of \(name.key)") {
-            let text = "/" + String(decoding: name.value, as: UTF8.self)
+            let text = "/" + String(decoding: name.value, as: UTF8.self)  // Parsed as a key.
             return SessionID(try keys.lastNumber(EtcdKey(text)))
         }
         let reading = try await read(
@@ -107,7 +106,7 @@ extension EtcdLeaseStore {
         let nonce = random.next()
         guard let entry = try await entry(keys.liveSession(session)),
             entry.version == observed.rawValue + 1
-        else { return false }
+        else { return false }  // A key's version is 1 at its creation, when the beat is 0.
         let value = try decoding("session \(session)") { try SessionValue(entry.value) }
         let transaction = EtcdTransaction(
             conditions: [.version(keys.liveSession(session), entry.version)],
@@ -118,8 +117,7 @@ extension EtcdLeaseStore {
         guard !response.isSuccess, let dead = response.ranges.first?.entries.first else {
             return response.isSuccess
         }
-        // The expiry may be ours: libcurl resends when a reused connection breaks before any
-        // response.
+        // The expiry may be ours: libcurl resends if a reused connection breaks before a response.
         return try decoding("session \(session)") {
             try SessionValue(dead.value).end?.nonce == nonce
         }

@@ -17,6 +17,7 @@ extension EtcdLeaseStore {
         let head = try await read([queue], at: slice.revision).responses[0]
         let turns = try select(from: head, for: claim, of: job, limit: claim.limit, at: now, &slice)
         let depth = claim.depth(amongGroups: turns.count)
+        // Two reads per group: the number of running timers, and the first waiting ones.
         let ranges = turns.flatMap { turn -> [KeyRange] in
             let running = keys.entries(of: turn.id, rank: GroupEntry.runningRank)
             let rest = EtcdKey(running.prefixEnd)
@@ -61,6 +62,7 @@ extension EtcdLeaseStore {
             guard let entry = slice.add(keys.group(group), response) else { continue }
             var reader = ByteReader(entry.value)
             let time = try decoding("a group") { try reader.instant() }
+            // A claim uses only the turns that `loadTurns` has loaded.
             if order.claim == nil { slice.model.groupTurns[group] = time }
         }
         return groups

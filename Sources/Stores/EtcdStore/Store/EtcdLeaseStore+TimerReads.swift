@@ -15,6 +15,7 @@ extension EtcdLeaseStore {
             guard limit > 0 else { return TimerPage([], isCut: false) }
             let start = after.map { keys.timer($0).successor }
             var range = KeyRange.all(under: keys.timers, from: start, limit: limit)
+            // The index of large timers has their sizes; end the range where they exceed `bytes`.
             let indexStart = after.map { keys.largeTimer($0).successor }
             let index = try await read([
                 .all(under: keys.largeTimers, from: indexStart, limit: limit)
@@ -74,6 +75,7 @@ extension EtcdLeaseStore {
             return [KeyRange.all(under: keys.job(job))]
                 + queues.map { .all(under: $0, limit: 1, .keysOnly) }
         }
+        // Each job has these responses: its record, one per state, grouped timers, group turns.
         var responses = try await read(ranges, at: listing.revision).responses.makeIterator()
         var summary = TimerSummary(at: gateway.clock)
         var slice = slice()

@@ -59,6 +59,7 @@ struct LargeTimerSpace {
     /// Creates the estimate from etcd's bytes in use, and each tenant's bytes in large timers.
     init(quota: Int, used: Int, large: [String?: Int]) {
         let total = large.values.reduce(0, +)
+        // One copy of each large timer counts as used; space for its other copies is set aside.
         free = quota / 4 * 3 - max(used, total) - (Self.copies - 1) * total
         self.large = large
     }

@@ -74,6 +74,7 @@ extension EtcdLeaseStore {
                         with: steps,
                         in: &turn
                     )
+                    // An empty set means success, whereas `nil` means that nothing was written.
                     if conflicts == [] {
                         if outcome.removed > 0 { try await unlistJob(ifEmpty: order.job) }
                         return outcome
@@ -112,6 +113,7 @@ extension EtcdLeaseStore {
         var responses = reading.responses
         var slice = slice()
         slice.revision = reading.revision
+        // The responses are in the order of `ranges`; those from index 3 on depend on the action.
         try add([order.job], [responses[0]], in: &slice)
         slice.model.ledger[HistoryAcceptance.key] = slice.add(accepted, responses[1])?.value
         try add(counters: responses[2], in: &slice)

@@ -26,8 +26,7 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
-    /// The run changes found by the last read, cached so that the next read fetches only newer
-    /// ones.
+    /// The run changes found by the last read, kept so that the next one fetches only newer ones.
     var knownRunChanges: RunChanges?
     /// The cached pending starts of the jobs that have many waiting.
     var backlogs = Backlogs()
@@ -91,7 +90,7 @@ package actor EtcdLeaseStore: LeaseStore {
         return ReadResult(responses: responses, revision: revision)
     }
 
-    private static let rangesPerRead = 120
+    private static let rangesPerRead = 120  // This stays below `EtcdTransaction.width`.
 
     /// Iterates over all keys under `prefix` in order, page by page, at a single revision.
     ///
@@ -155,13 +154,12 @@ package actor EtcdLeaseStore: LeaseStore {
 
     // MARK: Writing
 
-    /// Carries out `transaction`; its outcome is certain unless this throws
-    /// ``StoreError/unknown(_:)``.
+    /// Carries out `transaction`; only ``StoreError/unknown(_:)`` leaves its outcome uncertain.
     func send(_ transaction: EtcdTransaction) async throws(StoreError) -> TransactionResponse {
         do throws(GatewayError) {
             return try await gateway.transact(transaction)
         } catch .noSuchKey {
-            // One of the transaction's `assertions` failed.
+            // `assertions` touches a missing key if a condition fails, so report a failure.
             return TransactionResponse()
         } catch .full(let why) {
             let wasApplied = await wasApplied(transaction)

@@ -59,7 +59,7 @@ actor EtcdRenewals {
     }
 
     private func renewal(_ response: TransactionResponse) throws -> Renewal {
-        let ranges = response.ranges
+        let ranges = response.ranges  // One for each read: the session, the head, the kill orders.
         guard ranges.count == 3, let session = ranges[0].entries.first else {
             throw UnreadableValue()
         }

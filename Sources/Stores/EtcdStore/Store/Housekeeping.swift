@@ -107,7 +107,7 @@ extension EtcdLeaseStore {
         try await pruneRequests()
     }
 
-    /// Deletes the request records of expired time buckets.
+    /// Deletes the request records of all time buckets but the current and the previous one.
     func pruneRequests() async throws(StoreError) {
         _ = try await remove(under: keys.requests, before: keys.requests(in: requestBucket - 1))
     }

@@ -45,6 +45,7 @@ extension EtcdLeaseStore {
         guard found.count == 2, let entry = found[0].entries.first else {
             throw .unavailable("cannot reserve IDs for queued runs: incomplete etcd response")
         }
+        // Each put raises the key's version, so no two calls get the same block number.
         startIDs = PendingStartIDBlock(block: entry.version, in: try epoch(found[1]))
     }
 }

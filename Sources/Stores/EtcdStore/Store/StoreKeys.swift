@@ -11,7 +11,6 @@ struct StoreKeys: Sendable {
         self.prefix = Array(prefix.utf8) + [UInt8(ascii: "/")]
     }
 
-    /// All keys of the store.
     var everything: EtcdKey { EtcdKey(prefix) }
 
     // MARK: The store itself
@@ -71,7 +70,7 @@ struct StoreKeys: Sendable {
 
     /// Two keys per job: its cursor (run state) and its policy (the settings that claims check).
     var jobs: EtcdKey { key("j/") }
-    /// The last bytes of the keys of a job's cursor and of its header.
+    /// The last bytes of the keys of a job's cursor and of its policy (also called its header).
     static let cursorSuffix = UInt8(ascii: "c")
     static let headerSuffix = UInt8(ascii: "g")
 
@@ -227,13 +226,13 @@ struct StoreKeys: Sendable {
         )
     }
 
-    /// The timer that a key under ``timers(_:)`` names.
+    /// The timer that a key under ``timers(_:)`` names; all hashes have the same length.
     func timerID(_ key: EtcdKey) throws(UnreadableValue) -> TimerID {
         let (job, rest) = try jobAndRest(key, under: timers(TimerHash(0)))
         return TimerID(TimerKey(String(decoding: rest, as: UTF8.self)), of: job)
     }
 
-    /// The timer and the time that a key under ``timerQueue(of:_:)`` names.
+    /// The timer and the time that a key under ``timerQueue(of:_:)`` names; codes have one digit.
     func queueEntry(
         _ key: EtcdKey,
         of uid: UID

@@ -94,12 +94,13 @@ extension EtcdLeaseStore {
         let reservation = turn.reservation ?? keys.reservation(random.next())
         turn.reservation = reservation
         var steps: [KeyOperation] = [.put(reservation, Reservation.bytes(for: contested))]
-        var first: (key: EtcdKey, since: MonotonicInstant)?
+        var first: (key: EtcdKey, since: MonotonicInstant)?  // The head of the queue ahead.
         while true {
             let entries = try await sendPreparation(steps + [.read(reservationRange)]).flatMap(
                 \.entries
             )
             let ahead = turn.reservations(before: contested, among: entries.map(Reservation.init))
+            // The wait ends when no call is ahead, or when another has deleted this reservation.
             guard let next = ahead.first, entries.contains(where: { $0.key == reservation }) else {
                 return
             }
@@ -113,8 +114,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Deletes the call's reservation; a leftover one delays others once, by
-    /// ``EtcdSettings/reservationTimeout``.
+    /// Deletes the call's reservation; a leftover one delays others once, by `reservationTimeout`.
     private func release(_ turn: Turn) async {
         guard let reservation = turn.reservation, reachability.isReachable else { return }
         await bestEffort {

@@ -108,7 +108,7 @@ extension JobHeaderValue: StoredValue {
         writer.put(Int64(policy.keep.logBytes))
         writer.put(digest)
         writer.put(deletedAt) { $0.put($1) }
-        if let flow = policy.flow { writer.put(flow.bytes) }
+        if let flow = policy.flow { writer.put(flow.bytes) }  // It is optional, and so comes last.
     }
 
     init(from reader: inout ByteReader) throws(UnreadableValue) {
@@ -152,6 +152,7 @@ extension CursorValue: StoredValue {
         fence = FencingToken(try reader.number())
         let count = Int(try reader.number())
         let ids = try reader.optional { try $0.list { RunID(try $0.text()) } }
+        // The IDs, if they are listed, must match the count.
         guard ids.map({ $0.count == count }) ?? (count >= 0) else { throw UnreadableValue() }
         open = OpenRuns(count: count, ids: ids)
         waiting = Int(try reader.number())

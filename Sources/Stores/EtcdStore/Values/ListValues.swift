@@ -49,8 +49,7 @@ extension HeadValue {
     }
 }
 
-/// The last pending start id, and the pulses: counters that signal new pending starts and kill
-/// orders.
+/// The last pending start id, and the counters (pulses) that signal new starts and kill orders.
 struct CounterValue: Equatable, StoredValue {
     var pendingStarts: Int64 = 0
     var startPulse: Int64 = 0

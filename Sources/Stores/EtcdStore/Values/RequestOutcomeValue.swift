@@ -45,7 +45,7 @@ enum RequestOutcomeValue: Equatable, StoreEncodable {
             let verdicts = try reader.list { BackfillVerdict(rawValue: try $0.number()) }
             guard !verdicts.contains(nil) else { throw UnreadableValue() }
             self = .backfill(verdicts.compactMap(\.self))
-        case 4: self = .moved(Array(bytes.dropFirst()))
+        case 4: self = .moved(Array(bytes.dropFirst()))  // The tag 4 takes one byte.
         default: throw UnreadableValue()
         }
     }

@@ -61,7 +61,7 @@ package struct ActivityHealth: Sendable {
         guard let activity = running.removeValue(forKey: ticket)?.activity else { return }
         let former = streaks.isEmpty ? nil : streak(of: activity, at: now)
         guard let error else {
-            guard !streaks.isEmpty else { return }
+            guard !streaks.isEmpty else { return }  // This success has no failures to clear.
             let rest = former.map { streak in modified(streak) { $0.jobs.subtract(jobs()) } }
             let hasFailingJobs = rest?.jobs.isEmpty == false
             streaks[activity] = hasFailingJobs ? rest : nil

@@ -48,8 +48,7 @@ final class ContainerEngine: Sendable {
     /// The cgroup of podman's own processes, which may not exist.
     var cgroup: CgroupFolder? { cgroups.map { CgroupFolder(path: $0.path + "/podman") } }
 
-    /// Starts `command` with the timeout `timeout`; `completion` is called once, after this
-    /// returns.
+    /// Starts `command`; `completion` is called once, after this returns.
     ///
     /// If `forward` is set, it receives all output as it arrives.
     @discardableResult

@@ -27,6 +27,7 @@ struct ContainerPlan: Sendable {
                 """
             )
         }
+        // A variable that does not fit in the env file is passed in podman's own environment.
         let unfit = task.environment.filter { Self.line($0, $1) == nil }.keys
         if let name = unfit.filter(Podman.isAffectedBy).min() {
             throw .forbidden(
@@ -152,7 +153,7 @@ struct ContainerPlan: Sendable {
         return options
     }
 
-    /// Formats a variable as a line of an env file; `nil` if it cannot fit on one.
+    /// Formats a variable as a line of an env file; `nil` if it is too long or has NUL, LF or CR.
     private static func line(_ name: String, _ value: String) -> String? {
         let line = "\(name)=\(value)"
         let fits = line.utf8.count <= lineBytes && !line.utf8.contains { [0, 10, 13].contains($0) }

@@ -52,6 +52,7 @@ final class ContainerRun: RunningTask {
     var hasExited: Bool { state.withLock { $0.machine.step == .readExit } }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        // The program has begun once init has a child, or the runtime has been replaced by exec.
         let hasProgram = livingProcess.map { first in
             plan.task.hasInit
                 ? !snapshot.children(of: first.processID).isEmpty
@@ -111,8 +112,7 @@ final class ContainerRun: RunningTask {
     private func call(_ step: ContainerMachine.Step) {
         var command = plan.command(for: step)
         if step == .prepare {
-            // The container sees the cgroup in which it is created; runtimes size their heaps by
-            // it.
+            // The container sees the cgroup it is created in; runtimes size their heaps by it.
             command.cgroup = cgroup
             command.marker = ProcessMarker(plan.run.text)
         }
@@ -138,7 +138,7 @@ final class ContainerRun: RunningTask {
 
     /// Makes `process` the only member of the run's cgroup, so that limits exclude podman.
     ///
-    /// Returns the reason if that fails, and `nil` on success.
+    /// It then sets the limits, with `makeFolder`. Returns the reason for a failure, or else `nil`.
     private func failure(ofConfining process: Int32) -> String? {
         let members = cgroup?.processIDs ?? []
         // The task's user can make podman report any pid, and the runner could kill any process.

@@ -5,7 +5,6 @@ internal import Vocabulary
 ///
 /// - SeeAlso: podman(1).
 package enum Podman {
-    /// The result of a podman call.
     enum Response: Equatable, Sendable {
         /// The call succeeded and printed these words.
         case done([String])
@@ -24,7 +23,7 @@ package enum Podman {
     /// The path of podman; `nil` if it is not installed.
     package static var program: String? { path(of: "podman") }
 
-    /// Debian's packages that containers need, and whose programs this host lacks.
+    /// Debian's packages that containers need, if this host has none of the programs listed below.
     package static var missingPackages: [String] {
         let programs = [
             "podman": ["podman"], "uidmap": ["newuidmap"], "catatonit": ["catatonit"],
@@ -88,7 +87,7 @@ extension Podman.Response {
             return
         }
         let lines = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline)
-        let prefix = "Error: "
+        let prefix = "Error: "  // The message is the last such line and all lines after it.
         let last = lines.lastIndex { $0.hasPrefix(prefix) }.map {
             lines[$0...].joined(separator: " ").dropFirst(prefix.count)
         }

@@ -48,7 +48,7 @@ struct ExecutorCall: Sendable {
         guard !all.isEmpty else {
             throw .forbidden("no executor of \(task.app) is registered; see rota worker list")
         }
-        let first =
+        let first =  // The index of the executor to try first, modulo their number.
             switch task.pick {
             case _ where shard != .whole: shard.index - 1
             case .first, .idle: 0
@@ -88,7 +88,7 @@ struct ExecutorCall: Sendable {
         )
     }
 
-    /// The log from `line` on, counted from 1.
+    /// The log from `line` on, counted from 1; `logDateTim` is XXL-JOB's own spelling.
     func read(from line: Int, at executor: Executor) async -> ExecutorResponse {
         let query: Value = ["logId": log, "logDateTim": time, "fromLineNum": .of(line)]
         return await send("log", to: executor, query)

@@ -38,6 +38,7 @@ struct ExecutorResponse: Sendable {
         guard let message else {
             if body == .null, (200..<300).contains(status) { return nil }
             let why = "the executor returned HTTP \(status), without a reason"
+            // A proxy may return these two after it has passed the request on to the executor.
             return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
         }
         let shown = CallbackOutcome(succeeded: false, message: message).message

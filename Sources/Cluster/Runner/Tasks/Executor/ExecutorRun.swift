@@ -74,6 +74,7 @@ final class ExecutorRun: ProcesslessTask {
             }
         }
         var watch = ExecutorWatch(startedAt: SystemClock.monotonic)
+        // An outcome that has arrived is still handled after the watch has given up.
         while !watch.givesUp(at: SystemClock.monotonic) || state.withLock(\.outcome) != nil {
             let pause = Task<Void, Never> { await Task.pause(for: .seconds(1)) }
             let known = state.withLock {
@@ -92,6 +93,7 @@ final class ExecutorRun: ProcesslessTask {
             if let outcome = known.outcome {
                 if !outcome.message.isEmpty { emit(.note(outcome.message)) }
                 if outcome.succeeded { return .judged(nil, failure: nil) }
+                // After a kill, the failure may be its effect, so it is not passed as `reported`.
                 return watch.mayBeKilled
                     ? .judged(nil, failure: outcome.message)
                     : .reported(.failed, .relaying(outcome.message))

@@ -22,8 +22,7 @@ struct ExecutorWatch {
     private var graceEndedAt: MonotonicInstant?
     /// Whether the executor was busy with the job, and its latest response says that it is idle.
     private var hasBecomeIdle = false
-    /// Whether a kill was sent while the handler may have been running, so that a failure may be
-    /// its effect.
+    /// Whether a kill was sent while the handler may have run, and so may explain a failure.
     private(set) var mayBeKilled = false
 
     init(startedAt now: MonotonicInstant) {
@@ -56,7 +55,9 @@ struct ExecutorWatch {
     /// Records that the grace period of a kill is over.
     mutating func endGrace(at now: MonotonicInstant) { graceEndedAt = graceEndedAt ?? now }
 
-    /// Whether the run ends without its callback.
+    /// Whether the run ends without its callback, after a long silence or idleness, or a kill.
+    ///
+    /// A kill waits for its grace and, if it was not accepted, then for `silenceTimeout`.
     func givesUp(at now: MonotonicInstant) -> Bool {
         if respondedAt.duration(to: now) >= Self.silenceTimeout { return true }
         if let killAcceptedAt {

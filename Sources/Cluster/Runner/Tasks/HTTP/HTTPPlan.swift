@@ -35,6 +35,7 @@ struct HTTPPlan {
         let parameters = values.under(InputName.parameterPrefix).values
         for (name, text) in task.headers {
             task.headers[name] = try template(text, compiled.headers[name]).filled(with: values) {
+                // A header cannot contain the line breaks that a payload or a parameter may have.
                 if $0 == order.payload { return JSON.oneLine($0) }
                 return parameters.contains($0) ? $0.withSpacesForBreaks : $0
             }
@@ -104,7 +105,7 @@ struct HTTPPlan {
 
     /// Directs the request to the task's next fallback server, and returns that server's origin.
     ///
-    /// Returns `nil` if none is left, or if a server may already have received the request.
+    /// Returns `nil` if none is left, or if a server has redirected or may have got the request.
     mutating func fallBack(after problem: HTTPClientError.Kind) -> String? {
         guard problem.isBeforeSending, redirectsLeft == redirectLimit,
             let origin = fallbacks.popFirst()

@@ -13,7 +13,6 @@ final class HTTPRun: ProcesslessTask {
     private struct State {
         /// The run's requests; `nil` if they could not be planned.
         var plan: HTTPPlan?
-        /// Cancels the request that is in flight.
         var cancel: HTTPSending.Cancellation?
         /// Whether any request has been handed to the client.
         var hasSent = false
@@ -74,7 +73,7 @@ final class HTTPRun: ProcesslessTask {
             let url = self.callback?.url
             let plan = try HTTPPlan(task, in: context, identity: identity, callback: url)
             state.withLock { $0.plan = plan }
-            // The calls of a batch then reach the client's thread together.
+            // Deferring this lets runs that start together reach the client's thread together.
             loop.call { self.sendRequest() }
         } catch {
             loop.call { self.finish(.failed(error.detail)) }

@@ -46,7 +46,7 @@ struct Mailer: Sendable {
                         ["-i", Mailbox(address: recipient)?.address ?? recipient],
                         environment: ["PATH": "/usr/sbin:/usr/bin:/bin"]
                     )
-                    command.input = text.filter { $0 != 0x0D }
+                    command.input = text.filter { $0 != 0x0D }  // Removes carriage returns.
                     try run(command, at: tenantHost) { continuation.resume(returning: $0) }
                 } catch {
                     continuation.resume(returning: .hostFailure(.later, "\(error)"))

@@ -55,7 +55,7 @@ final class MessageRun: RunningTask {
             let plain = TaskVariables.values(for: runOrder, secrets: [:])
             let messages = MessageOrder(run: runOrder.grant.run, values: plain, table: table)
             state.withLock { $0.messageOrder = messages }
-            waiting.map(submit)
+            waiting.map(submit)  // Nothing is submitted if the run has ended meanwhile.
         }
         guard let statement = task.query else {
             loop.call(submitMessages)
@@ -122,7 +122,7 @@ extension MessageTask {
             ifValid { try TaskTemplate(text ?? "") }?.secrets ?? []
         }
         let wanted = TaskTemplate.secretValues(Dictionary(names.map { ($0, "") }) { $1 })
-        let plain = wanted.keys.compactMap { values[$0] }
+        let plain = wanted.keys.compactMap { values[$0] }  // Only the prefixed keys are needed.
         return plain + plain.map(TaskTemplate.escapedForJSON).filter { !plain.contains($0) }
     }
 }

@@ -106,7 +106,6 @@ extension Sender {
             return unencrypted.prefixing("unencrypted, because STARTTLS failed")
         }
 
-        /// Builds the HTTP client's call for `request`, without sending it.
         private func call(_ request: ChannelRequest) -> HTTPCall {
             var call = HTTPCall(
                 method: request.method,

@@ -75,7 +75,7 @@ struct Sender: Sendable {
     /// The channel with the values of the secrets that it names.
     private func revealedChannel(of delivery: MessageDelivery) throws -> Channel {
         var channel = delivery.channel
-        // An encrypted value may look like a stored secret's name; no secret is supplied for it.
+        // Skip a stored name that has no secret: it is a decrypted value that only resembles one.
         let references = channel.spec.secretReferences.filter { _, reference in
             reference.storedName.map(delivery.secrets.values.keys.contains) ?? true
         }

@@ -73,6 +73,7 @@ package final class PodAPI: Sendable {
     }
 
     private static let ownPods = "?labelSelector=" + PodLabel.run
+    /// A JSON Patch step that stops a Pod by setting its deadline to one second after its start.
     private static let expiry: Value = [
         "op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1,
     ]
@@ -129,7 +130,7 @@ package final class PodAPI: Sendable {
                 missing.append(permission)
             }
         }
-        return due.filter(missing.contains)
+        return due.filter(missing.contains)  // The responses arrive in any order.
     }
 
     /// Lists the Pods created by any Rota cluster, with the version from which to watch them.
@@ -244,7 +245,7 @@ package final class PodAPI: Sendable {
             "?timestamps=true&follow=\(isFollowed)&container="
             + TaskTemplate.escapedForURL(container)
         if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
-        // A connection may die silently.
+        // The time limit is needed because a connection may die silently.
         let path = "/\(pod)/log" + query
         try await stream(path, as: .logs, within: .seconds(600), through: valve, receive: receive)
     }
@@ -359,7 +360,7 @@ package final class PodAPI: Sendable {
         } catch { throw Failure(message: "\(error)") }
         let ended = response.withLock(\.self)
         guard ended.status != 200 else { return }
-        _ = try await classify(ended, of: kind).document()
+        _ = try await classify(ended, of: kind).document()  // This throws Kubernetes' message.
         throw Failure(message: "HTTP \(ended.status)")
     }
 

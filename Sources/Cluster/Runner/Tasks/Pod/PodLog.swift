@@ -99,6 +99,7 @@ struct PodLog {
 
     /// Records a line's timestamp, and returns `false` if an earlier read already had the line.
     private mutating func isNew(_ time: String) -> Bool {
+        // A resumed read repeats lines from before `oldest`, and those counted in `repeats`.
         if repeats != nil, time < oldest || (repeats?[time] ?? 0) > 0 {
             repeats?[time]? -= 1
             overlaps = true

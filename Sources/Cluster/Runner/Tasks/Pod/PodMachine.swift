@@ -165,6 +165,7 @@ struct PodMachine: Sendable {
         guard isKilled || startTimeoutReason != nil || isStuck else {
             return pod.gate.map { .openGate(uid: pod.uid, index: $0) } ?? .read
         }
+        // The Pod must stop: by deletion, or by expiry, which sets its deadline to one second.
         let hasNewGrace = grace != nil && !isGraceSent
         let isExpired = pod.deadline == .seconds(1) && pod.isAdmitted
         let isBeingStopped = pod.isDeleted || (isExpired && !isStuck)
@@ -199,8 +200,7 @@ struct PodMachine: Sendable {
     /// Records that the watch's copy of the Pod was current at `time`.
     mutating func recordContact(at time: MonotonicInstant) { heardAt = max(heardAt, time) }
 
-    /// Handles the watch's copy of the Pod in place of a request; returns `nil` if the request is
-    /// needed after all.
+    /// Handles the watch's copy of the Pod in place of a request; `nil` if one is needed after all.
     mutating func handle(copy: PodState, at now: MonotonicInstant) -> [Action]? {
         guard call == .read || call == .create, !needsConfirmation, let version = copy.version,
             version >= (pod?.version ?? 0)
@@ -225,6 +225,7 @@ struct PodMachine: Sendable {
             heardAt = now
             let found = PodState(document)
             let actions = observe(found, isCopy: false, at: now)
+            // If the same write is still the next call, it has had no effect and counts as failed.
             guard request != .read, call == request, found.ending == nil else { return actions }
             return actions + fail(request, "Kubernetes has not stored the change", at: now)
         case (.create, .exists):
@@ -335,6 +336,7 @@ struct PodMachine: Sendable {
     ) -> [Action] {
         let isStartLate = isOverdue(at: now) && startTimeoutReason == nil && !isKilled
         let isEndLate = !isStuck && kubelet.isMissed(by: found, at: now)
+        // A copy may be stale, so a read must confirm the delay, unless requests have long failed.
         if isStartLate || isEndLate, isCopy, failingFor(at: now) < Self.copyLifetime {
             needsConfirmation = true
             return []
@@ -350,6 +352,7 @@ struct PodMachine: Sendable {
         hadFinalizer = hadFinalizer || found.finalizer != nil
         let isSwept = isKilled && found.isDeleted && hadFinalizer && found.finalizer == nil
         if isStuck, found.isForced || isSwept { return actions + end(.vanished) }
+        // The failure is over if no write is needed, and there has been news since it began.
         if call == .read, failingSince.isNil(orAtMost: heardAt) { actions += recover() }
         if failingSince == nil, found.gate == nil { actions += reportWait(waitText(of: found)) }
         if isStartLate {

@@ -53,7 +53,7 @@ struct PodPlan: Sendable {
         annotations[PodLabel.container] = container
         annotations[PodLabel.terms] = Self.terms(of: task)
         annotations[PodLabel.keepFailed] = task.keepFailed.map { DurationText.format($0) }
-        annotations[PodLabel.keptUntil] = nil
+        annotations[PodLabel.keptUntil] = nil  // Only a cleanup may set this, not the job.
         let metadata: Value = [
             "name": .string(name), "finalizers": .of([PodLabel.finalizer]),
             "labels": .object(labels.mapValues(Value.string)),
@@ -63,7 +63,7 @@ struct PodPlan: Sendable {
         manifest = ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
     }
 
-    /// What decides whether the Pod fits a quota; labels and annotations can bring sidecars.
+    /// The fields that decide if the Pod fits a quota; labels and annotations may add sidecars.
     var demand: Value {
         let spec = manifest?["spec"] ?? .null
         let sizes = ["initContainers", "containers"].map { list in
@@ -85,7 +85,7 @@ struct PodPlan: Sendable {
                 return [["op": "add", "path": .string(path), "value": .object(wanted)]]
             }
             return wanted.map { name, value in
-                let key = name.split(separator: "/").joined(separator: "~1")
+                let key = name.split(separator: "/").joined(separator: "~1")  // RFC 6901.
                 return ["op": "add", "path": .string("\(path)/\(key)"), "value": value]
             }
         }
@@ -106,7 +106,7 @@ struct PodPlan: Sendable {
 
     private static func spec(of task: PodTask, container: String, for order: RunOrder) -> Value {
         func seconds(_ length: Duration) -> Int { Int((length.milliseconds + 999) / 1_000) }
-        var shared: [String: String] = [:]
+        var shared: [String: String] = [:]  // The variables that every container gets.
         if order.spec.flow.shards != nil {
             shared["JOB_COMPLETION_INDEX"] = "\(order.grant.key.shard.index - 1)"
         }
@@ -144,7 +144,7 @@ struct PodPlan: Sendable {
         // An `env` that is not a list is left for Kubernetes to reject.
         let written = container["env"] ?? .null
         guard !variables.isEmpty, written == .null || written.array != nil else { return container }
-        var variables = variables
+        var variables = variables  // The container's own `PYTHONUNBUFFERED` takes precedence.
         if container.items("env").contains(where: { $0.text("name") == TaskVariables.unbuffered }) {
             variables[TaskVariables.unbuffered] = nil
         }

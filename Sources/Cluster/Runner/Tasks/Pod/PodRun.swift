@@ -125,6 +125,7 @@ final class PodRun: ProcesslessTask {
                     let command = "kubectl delete pod \(pod.name) -n \(pod.namespace)"
                     emit(.note("Rota cannot label the Pod, so remove it yourself: " + command))
                     do throws(PodAPI.Failure) {
+                        // Keeping the Pod until now removes its finalizer without deleting it.
                         try await watch.api.keep(pod, until: SystemClock.wall)
                     } catch {
                         emit(.note("remove the Pod's finalizer too: \(error.message)"))
@@ -142,7 +143,7 @@ final class PodRun: ProcesslessTask {
         }
     }
 
-    /// Gives the machine its next input: the log's progress, the watch's copy, or a response.
+    /// Gives the machine the log's progress, the watch's copy, or else the response to its call.
     private func step() async -> [PodMachine.Action] {
         state.withLock { $0.hasNews = false }
         let copy = watch.pod(named: plan.name).map { PodState(watch.addingWarning(to: $0)) }
@@ -208,7 +209,8 @@ final class PodRun: ProcesslessTask {
             state.withLock { $0.reading = reading }
             let failure = await wait(for: reading)
             if reading.isCancelled { continue }
-            // A rotation or the request's time limit also breaks a read that has worked.
+            // A read that copied bytes or lasted 300 s has worked, although a rotation or the
+            // request's time limit may have broken it.
             let hasWorked =
                 state.withLock(\.copiedBytes) > before
                 || start + .seconds(300) < SystemClock.monotonic

@@ -140,7 +140,7 @@ package struct PodState: Equatable, Sendable {
     }
 
     private var waitReason: PodDocument.StatusReason? {
-        // The condition outlasts the last gate.
+        // Kubernetes may still report the Pod as gated after its last gate has been removed.
         let isOutdated = pod.status.unscheduled?.code == .gated && pod.spec.gates.isEmpty
         let outer = [isOutdated ? nil : pod.status.unscheduled]
         let all = (outer + pod.status.initContainers.map(\.wait) + [mainContainer?.wait])
@@ -179,9 +179,10 @@ package struct PodState: Equatable, Sendable {
         let stopRequests = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
         // A kubelet that stops a Pod itself records that only after the containers have ended.
         let latestRecord = end.time + grace + KubeletDeadline.reportTimeout
-        // After a reboot that record is late, but the exit code still shows the signal.
+        // After a reboot that record is late, but an exit code from 128 up still shows a signal.
         let isEvictedLater =
             end.exitCode < 128 && pod.status.evictedAt.map { $0 > latestRecord } == true
+        // If a container outlived this one by more than the grace, the kubelet did not end it.
         let isOutlived = containers.contains { other in
             other.isRunning || other.end.map { $0.time > end.time + grace } == true
         }

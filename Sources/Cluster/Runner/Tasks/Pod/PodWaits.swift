@@ -21,7 +21,7 @@ struct PodCreation: Sendable {
     }
 
     var isInDoubt: Bool { doubtEnd != nil }
-    /// Whether to send a creation; one that overtook another could be followed by a second Pod.
+    /// Whether to request the Pod now; not while an earlier request could create a second one.
     var isDue: Bool { isAllowed && !isInDoubt }
 
     mutating func recordNoResponse(at now: MonotonicInstant) { doubtEnd = now + Self.lifetime }
@@ -48,8 +48,7 @@ struct KubeletDeadline: Sendable {
     let timeout: Duration?
     /// When this node first saw that the kubelet had admitted the Pod.
     ///
-    /// The Pod's own start time uses the kubelet's clock. If that lags, a healthy Pod would be cut
-    /// short.
+    /// The Pod's start time is by the kubelet's clock, whose lag would cut a healthy Pod short.
     private var admittedAt: MonotonicInstant?
     /// When the Pod was first seen deleted or past its deadline; reset if its grace period changes.
     private var endingSince: MonotonicInstant?
@@ -59,7 +58,7 @@ struct KubeletDeadline: Sendable {
 
     /// Tracks the Pod's deadline and grace, and returns whether its kubelet has missed them.
     mutating func isMissed(by pod: PodState, at now: MonotonicInstant) -> Bool {
-        guard !pod.machine.isEmpty else { return false }
+        guard !pod.machine.isEmpty else { return false }  // The Pod is not scheduled yet.
         if pod.isAdmitted { admittedAt = admittedAt ?? now }
         let activeFor = (admittedAt ?? now).duration(to: now)
         let isLate = (pod.deadline ?? timeout).map { activeFor >= $0 } == true
@@ -89,7 +88,9 @@ struct PodLogWait: Sendable {
         checkedAt = now
     }
 
-    /// Records a check without progress; a patient wait does not count time under `Retry-After`.
+    /// Records a check without progress; `isPatient` is false once the Pod is killed or deleted.
+    ///
+    /// A patient wait is longer, and does not count time under `Retry-After` (`isHeld`).
     mutating func stall(isHeld: Bool, isPatient: Bool, at now: MonotonicInstant) -> Decision {
         let elapsed = exchange(&checkedAt, with: now).duration(to: now)
         if !isHeld || !isPatient { stalledFor += elapsed }

@@ -130,8 +130,8 @@ package final class PodWatch: Sendable {
 
     private func keepCurrent() async {
         var backoff = PodBackoff(upTo: .seconds(16), seed: .random(in: 0 ... .max))
-        var version: String?
-        var nextWatch = SystemClock.monotonic
+        var version: String?  // Where the next watch begins; `nil` if a list must come first.
+        var nextWatch = SystemClock.monotonic  // After a failed watch, only lists run until then.
         var hasWarned = false
         while !stopIfUnused() {
             let start = SystemClock.monotonic
@@ -190,7 +190,7 @@ package final class PodWatch: Sendable {
         var version: String? = start
         var isSilent = true
         try await api.watch(from: start) { change in
-            guard version != nil else { return }
+            guard version != nil else { return }  // Ignore changes once the version is lost.
             version = change.version
             isSilent = false
             if version != nil { state.withLock { $0.heardAt = SystemClock.monotonic } }

@@ -12,7 +12,7 @@ struct OutboxDrain {
     /// A batch ends at this size, so that it fits into a message and a commit.
     private static let batchBytes = 512 << 10
     private static let noteLimit = 100
-    /// Means `error IS NULL`, for which PostgreSQL without statistics would sort the whole table.
+    /// Equals `error IS NULL`, which would make PostgreSQL without statistics sort the whole table.
     private static let isNew = "CASE WHEN error IS NULL THEN 1 ELSE 0 END > 0"
 
     private let table: String
@@ -79,7 +79,7 @@ struct OutboxDrain {
         return ids.count == 2 && ids[0] <= ids[1] && ids[1] < .max ? ids[0]...ids[1] : nil
     }
 
-    /// The first rows that meet `condition`, except where a row `r` of their key meets `earlier`.
+    /// The first rows `o` that meet `condition`, unless a row `r` of the same key meets `earlier`.
     private mutating func read(
         where condition: String,
         notBehind earlier: String
@@ -120,14 +120,15 @@ struct OutboxDrain {
         var (done, next) = ([Int64](), Int64?.none)
         var refusedKeys: Set<[String?]> = []
         var newErrors: [String: [Int64]] = [:]
-        // The mark tells a later run how long ago the row may have set its timer.
+        // The column `sent` tells a later run how long ago the row may have set its timer. The mark
+        // is undone for rows that were certainly not applied; a `.failed` row may have been.
         var marksToUndo = Set(rows.filter { $0.row[.sent] == nil }.map(\.id))
         try set(.sent, to: "\(SystemClock.wall)", in: marksToUndo)
         for ((id, row), result) in zip(rows, try hooks.apply(rows.map(\.row))) {
             if case .failed = result { marksToUndo.remove(id) }
             switch result {
             case .waiting where refusedKeys.contains([row[.job], row[.key]]): break
-            case .waiting: next = next ?? id
+            case .waiting: next = next ?? id  // It follows an earlier row of its key.
             case .applied(let note):
                 done.append(id)
                 refusals[id] = nil

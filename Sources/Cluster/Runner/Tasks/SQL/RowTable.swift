@@ -13,7 +13,7 @@ enum RowTable {
         limit: Int,
         _ hooks: SQLProcess.Hooks
     ) throws -> [[String]] {
-        var table = [statement.header.map(\.name)]
+        var table = [statement.header.map(\.name)]  // The header is row 0.
         var size = 0
         while try statement.advance() {
             try hooks.check()

@@ -37,7 +37,7 @@ final class SQLChild: Sendable {
         } catch {
             throw .system(error)
         }
-        defer { withExtendedLifetime(sockets.childs) {} }
+        defer { withExtendedLifetime(sockets.childs) {} }  // Keep it open until the child has it.
         var command = command
         command.inputDescriptor = sockets.childs.descriptor
         (process, cgroup) = try host.spawn(command, named: name, on: loop) { [inbox] event, _ in
@@ -48,7 +48,6 @@ final class SQLChild: Sendable {
         channel.start { [inbox] in inbox.post(.channel($0)) }
     }
 
-    /// Sends all further events to `receive`.
     func listen(_ receive: @escaping @Sendable (Event) -> Void) {
         inbox.receive.withLock { $0 = receive }
     }
@@ -95,8 +94,7 @@ final class SQLChildren: Sendable {
     private let started = Atomic(0)
     private let state = Mutex(State())
 
-    /// Creates the pool; `program` must act as an ``SQLProcess`` when given
-    /// `SQLProcess.subcommand`.
+    /// Creates the pool; `program` must act as an ``SQLProcess`` when given its subcommand.
     init(program: String, on loop: EventLoop) {
         self.program = program
         self.loop = loop
@@ -126,7 +124,6 @@ final class SQLChildren: Sendable {
         return child
     }
 
-    /// The command that starts a helper process for the tenant of `host`.
     static func command(
         running program: String,
         at host: TenantHost

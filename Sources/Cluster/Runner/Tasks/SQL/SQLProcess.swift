@@ -32,7 +32,7 @@ package enum SQLProcess {
             hooks.send(.ended(.failed("\(error)")))
             return 1
         }
-        for await _ in stopping.requests { break }
+        for await _ in stopping.requests { break }  // Waits for the first stop signal.
         repeat { hooks.cancel() } while await Task.pause(for: cancelInterval)
         return 1
     }

@@ -43,6 +43,7 @@ struct SQLRequest: Equatable, Sendable {
         guardRow = spec.once ? GuardRow(order) : nil
         guard spec.outbox != nil else { return }
         let lateness = max(.zero, order.grant.key.scheduledTime.duration(to: SystemClock.wall))
+        // Stop 100 ms before the period, counted from the scheduled time, is over.
         let end = SystemClock.monotonic + (SQLTask.outboxPeriod - lateness - .milliseconds(100))
         drainsUntil = MonotonicInstant(sinceBoot: .milliseconds(end.sinceBoot.milliseconds))
     }

@@ -72,7 +72,7 @@ final class SQLRun: RunningTask {
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.signal = signal }
-        // A process that is being stopped must not block on its output.
+        // A process that is being stopped must not block on output or a batch; null cancels that.
         resumeOutput()
         if let pendingBatch { answer(pendingBatch.with(.null)) }
         child.process.endTree(signal, in: snapshot)
@@ -134,7 +134,7 @@ final class SQLRun: RunningTask {
         case .row(let cells):
             return state.withLock { state in
                 state.tableBytes += cells.reduce(1) { $0 + $1.utf8.count + 1 }
-                // The limit does not count the header.
+                // The process's own limit does not count the header, so allow twice as much here.
                 guard state.tableBytes <= 2 * RowTable.byteLimit else { return false }
                 state.table.append(cells)
                 return true
@@ -154,7 +154,7 @@ final class SQLRun: RunningTask {
         case .succeeded: return .judged(nil, failure: nil)
         case .noRows: return .noRows
         case .failed(let why): return .judged(nil, failure: why)
-        // The process handles TERM before reading its request, so the statement never began.
+        // The process sets its TERM handler before reading its request, so no statement began.
         case nil where signal != nil && exit == .signal(EndSignal.terminate.number):
             return .judged(nil, failure: SQLFailure.cancelled.description)
         case nil where signal == .kill: return .abandoned("the statement was abandoned")

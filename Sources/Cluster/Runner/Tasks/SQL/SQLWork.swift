@@ -83,7 +83,7 @@ struct SQLWork {
                 }
             } else if request.wantsTable {
                 table = try RowTable.read(statement, limit: task.rowLimit, hooks)
-                rows += table.count - 1
+                rows += table.count - 1  // The first row is the header.
             } else {
                 rows += try printRows(of: statement)
             }

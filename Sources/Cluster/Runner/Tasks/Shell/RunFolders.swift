@@ -17,8 +17,7 @@ final class RunFolders: Sendable {
     /// The parent folder; its lock keeps it from being removed between its check and its use.
     private let lastRoot = Mutex<String?>(nil)
 
-    /// Prepares to keep run folders below `baseFolder`, which every task user must be able to
-    /// reach.
+    /// Every task user must be able to reach `baseFolder`.
     init(in baseFolder: String, dataFolder: String, log: DaemonLog) {
         self.baseFolder = baseFolder
         markerFolder = dataFolder + "/run-folders"
@@ -128,6 +127,7 @@ final class RunFolders: Sendable {
         let above = (steps.dropLast() + ["."]).joined(separator: "/")
         guard let real = FileStore.realPath(path + "/."), let parent = FileStore.realPath(above)
         else { return false }
+        // Unless its last segment is a link, the path resolves to that name in its real parent.
         return real.split(separator: "/") == "\(parent)/\(steps.last ?? "")".split(separator: "/")
     }
 

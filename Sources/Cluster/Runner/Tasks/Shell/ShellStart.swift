@@ -32,6 +32,7 @@ struct ShellStart: Sendable {
         }
         let written = try TaskVariables.applying(inputs.values, to: spec, of: order.spec)
         var task = written.effective
+        // This does not block; it records what to blame if the following calls hang.
         start.wait(for: [spec.effective.executable])
         // Earlier releases ran shell scripts under the task's shell, which must keep working. Any
         // other script fails below, with the reason why its interpreter cannot start.
@@ -54,8 +55,7 @@ struct ShellStart: Sendable {
             command.environment[TaskVariables.folder] = made.path
             if task.directory == nil, !written.attached.isEmpty { command.directory = made.path }
             if written.script == nil, task.script != nil, task.isRunByShell {
-                // A pasted `#!/bin/bash -eu -o pipefail` worked when it was ignored, and still
-                // must.
+                // Split a pasted `#!/bin/bash -eu -o pipefail`, which worked while it was ignored.
                 command.arguments = command.arguments.flatMap {
                     $0.split(separator: " ").map(String.init)
                 }

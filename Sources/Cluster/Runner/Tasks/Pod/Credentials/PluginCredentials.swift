@@ -25,6 +25,7 @@ actor PluginCredentials: EventLoopActor {
         var credential: CredentialPlugin.Credential?
 
         var isReusable: Bool {
+            // A call that is running, or ended less than `minimumInterval` ago, is always reused.
             guard let endedAt, endedAt + minimumInterval <= SystemClock.monotonic else {
                 return true
             }
