@@ -3,6 +3,9 @@ import Manifests
 import Testing
 
 /// `prunes` is --prune, `named` is --prune-kind, and `kinds` is what the apply prunes in the end.
+///
+/// The named kinds are always pruned. Without a set, --prune adds jobs. With a set, it selects all
+/// kinds unless some are named.
 @Test(
     arguments: [
         (nil, true, [], [.job]), (nil, true, [.pool], [.job, .pool]), ("shop", false, [], []),

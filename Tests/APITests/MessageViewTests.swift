@@ -32,6 +32,7 @@ import Vocabulary
 
     @Test func `has the length of a table and not its rows`() {
         let view = MessageView(message())
+        // The first of the three rows is the header, which is not counted.
         #expect(view.rows == 2 && view.title == "Sales")
         #expect(view.document.value == ["title": "Sales", "text": "See below."])
     }
@@ -56,12 +57,15 @@ import Vocabulary
         func admits(_ name: String, _ value: String) throws -> Bool {
             try MessagesQuery(query: [(name, value)]).matches(view)
         }
+        // `q` searches the view, ignoring case. "Monday" is only in the table, which the view
+        // omits.
         #expect(try admits("channel", "ops") && admits("state", "waiting") && admits("q", "SEE"))
         #expect(try !admits("channel", "x") && !admits("state", "sent") && !admits("q", "Monday"))
         #expect(try !admits("job", "report"))
         #expect(throws: Problem.self) { try admits("state", "bogus") }
     }
 
+    // `1` and `true` mean the default wait of 30 seconds.
     @Test(arguments: [("1", 30), ("true", 30), ("0", 0), ("45s", 45)])
     func `accepts a duration or a Boolean for wait, up to 60 s`(text: String, seconds: Int) throws {
         #expect(try SendingQuery(query: [("wait", text)]).wait == .seconds(seconds))

@@ -61,6 +61,7 @@ import Vocabulary
 }
 
 @Suite struct `A backfill in parts` {
+    /// One batch's response; the field `later` and the outcome `start-later` are unknown here.
     private func part(from day: Int, _ outcome: String) -> Encoded<BackfillView> {
         let instant = Value.string("2026-01-0\(day)T00:00:00Z")
         return Encoded(reading: [

@@ -46,6 +46,7 @@ import Vocabulary
         #expect(
             places == ["path name"] + query.map { "query \($0)" } + headers.map { "header \($0)" }
         )
+        // The parameter at index 1 is `limit`.
         #expect(put.items("parameters")[1]["schema"]?["maximum"] == 1_000)
     }
 

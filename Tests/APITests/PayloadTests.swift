@@ -74,6 +74,7 @@ import Vocabulary
     }
 
     @Test func `fills a page by its size as JSON`() {
+        // With its other fields, each parcel takes slightly more than a third of a page.
         let parcel = ParcelView { $0.name = String(repeating: "x", count: PageLimits.bytes / 3) }
         var page = ListPage<Encoded<ParcelView>>()
         let taken = ["a", "b", "c"].map { page.add(parcel, cursor: $0) }

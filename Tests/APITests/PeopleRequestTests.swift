@@ -30,6 +30,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // `worker` is a role only for tokens, and `de` is not a supported language.
             ["role": "worker"], ["cluster_role": "boss"], ["mail": "ada"], ["language": "de"],
             ["zone": "Mars/Olympus"],
         ] as [Value]
@@ -71,6 +72,7 @@ import Vocabulary
     }
 
     @Test func `validates the default tenant like an explicit one`() throws {
+        // A worker token cannot be for all tenants (`*`); that error is reported at `app`.
         let request = try TokenRequest(checking: ["name": "w", "role": "worker", "app": "a"])
         let problem = try #require(throws: Problem.self) { try request.scope(in: "*", at: noon) }
         #expect(problem.errors.map(\.pointer) == ["#/app"])

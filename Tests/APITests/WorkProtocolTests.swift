@@ -48,6 +48,7 @@ import Workers
         var lease = WorkerLease(app: worker.app, fence: FencingToken(42), at: start)
         var answer = WorkResponse()
         let begun = lease.handle(try item(.started), from: worker, at: start)
+        // The example report includes this progress, which becomes a line of output.
         #expect(begun.output == Array("::progress 40 pages\n".utf8))
         answer.runs["begun"] = begun.response
         lease.cancel(because: "killed by li", grace: .seconds(10))
@@ -64,6 +65,7 @@ import Workers
         var machine = OfferMachine()
         machine.open(try poll(), as: 1, at: start)
         let told = try #require(machine.view(of: "acme", at: start, .epoch).first)
+        // The example poll declares 8 slots.
         #expect(try WorkerView(checking: told).value == told && told["slots"] == 8)
     }
 }

@@ -7,6 +7,8 @@ internal import Messages
 internal import Vocabulary
 
 /// Derives from run records when each job was failing, without using the product's rules.
+///
+/// The rules A1 to A6 are listed in `contributing/simulation.md`.
 struct AlertChecker {
     /// A period in which a job was failing.
     private struct FailingPeriod {
@@ -88,6 +90,8 @@ struct AlertChecker {
     }
 
     private mutating func succeed(_ run: RunRecord, at time: Instant) {
+        // A success ends a period only if it is not older than the newest failure, by its fencing
+        // token and, for a shard, by its scheduled time.
         for topic in [run.topic(.failed), run.topic(.lost)] {
             guard var failingPeriod = failingPeriods[topic]?.last, failingPeriod.until == nil,
                 run.fence >= failingPeriod.run.fence,
@@ -157,6 +161,7 @@ struct AlertChecker {
                 list[.init($0, of: key)].map { $0.healthySince == nil } == true
             }
             let changed = world.store.model.object(key).map { world.time(of: $0.updatedAt) } ?? now
+            // Allow the list 30 seconds to follow an edit or a claim.
             guard now - changed > .seconds(30) else { continue }
             let isSettled = now - (lastClaims[key] ?? 0) > .seconds(30)
             if own.isEmpty, isSettled, let kind = open.first {
@@ -182,6 +187,9 @@ struct AlertChecker {
         failingPeriods[topic]?.last.map { world.time(of: $0.until ?? $0.from) } ?? 0
     }
 
+    /// Checks that a failing job is listed and alerted on, and that a healthy one is not listed.
+    ///
+    /// A flapping incident may stay listed for an hour after its recovery, hence the 61 minutes.
     private func check(_ topic: Incident.Topic, _ incident: Incident?, isTold: Bool) {
         let now = world.now
         let lasted = now - lastChange(of: topic)

@@ -23,7 +23,7 @@ final class Alerting {
         let message: Message
     }
 
-    /// It gets a separate message for each incident, so the checks read this channel.
+    /// The channel that the checks read, because it gets a separate message for each incident.
     static let hook = "hook"
     private static let channels = [hook: "webhook", "chat": "slack", "phone": "twilio-call"]
 
@@ -32,7 +32,7 @@ final class Alerting {
     private(set) var arrivals: [Arrival] = []
     /// All events, also those that the store has pruned.
     private(set) var events: [RunEventBatch] = []
-    /// When the hook last took no requests, or a node could not reach it.
+    /// The end of the latest fault that may have kept requests from reaching the hook.
     private(set) var hookFaultUntil: Int64 = 0
     /// When notifiers have begun.
     var notifierStarts: [Int64] = []
@@ -55,7 +55,7 @@ final class Alerting {
         }
         let kinds = Value.of(Incident.Kind.standard.map(\.rawValue))
         let escalation: Value = [["after": "15m", "channel": "phone"]]
-        // Under a judge, `late_by` is that of the first channel's policy.
+        // In a scenario with a `Judge`, `late_by` is that of the first channel's policy.
         let policy: Value =
             world.judge == nil ? ["when": kinds] : ["when": kinds, "late_by": "15m"]
         add(.policy, "tools", policy.with(["channel": .string(Self.hook), "escalate": escalation]))
@@ -63,6 +63,9 @@ final class Alerting {
         if world.setup.has(.alerts) { changeProviderState() }
     }
 
+    /// Schedules the next fault, which is followed by another after it ends.
+    ///
+    /// In 25% of the cases a node reaches no provider; otherwise one provider gets a random state.
     private func changeProviderState() {
         world.after(world.draw(.minutes(2)...Int64.minutes(25)), "weather") { [unowned self] in
             guard !world.evidence.isHealing else { return }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 extension Checker {
-    /// Clocks that are about right may differ by this, and the moment of an edit with them.
+    /// How far correct clocks, and so an edit's timestamp, may be off, in milliseconds.
     private static let margin: Int64 = 1_000
 
     /// Checks that no run started for a time that an acknowledged edit had paused or removed (I8).
@@ -31,7 +31,10 @@ extension Checker {
         }
     }
 
-    /// The edit that was surely in force at `time`; `nil` close to one.
+    /// The edit that was surely in force at `time`.
+    ///
+    /// It is `nil` if that is the job's first version, or if a later edit had begun by `margin`
+    /// after `time`.
     private func editInForce(at time: Int64, _ edits: [Inspector.Edit]) -> Inspector.Edit? {
         let place = edits.lastIndex { edit in
             edit.acknowledgedAt.map { $0 + Self.margin < time } ?? false

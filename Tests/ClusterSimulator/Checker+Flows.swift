@@ -21,13 +21,15 @@ extension Checker {
         }
     }
 
-    /// Checks each scheduled time of the chain that begins with `flow-0`; `rows` are the runs by
-    /// job.
+    /// Checks each scheduled time of the chain that begins with `flow-0`.
+    ///
+    /// `rows` are the runs by job. The rules F1 to F3 are listed in `contributing/simulation.md`.
     func checkFlows(_ rows: [UID: [RunRecord]]) {
         // A store that was rolled back has lost steps, and reports that by other means.
         guard let graph = world.graph, evidence.rollbacks == 0, let first = graph.members["flow-0"]
         else { return }
         let waiting = model.waiting
+        // A start may wait for minutes only if a pool is in use or nodes have few slots.
         for start in waiting
         where graph.members[start.name.name] != nil
             && start.notBefore.duration(to: end) > .seconds(180) && world.poolUse == 0
@@ -58,7 +60,8 @@ extension Checker {
                         $0.key.job == uid && $0.key.scheduledTime == instant
                     })
                 else { continue }
-                // A kill that takes a retry back makes a failure a kill, which no run shows.
+                // Killing a waiting retry turns a failure into a kill, which no run shows.
+                // A job that follows a failure may then have a skip instead of a run.
                 let isOwed = isMet && !(world.setup.has(.kills) && needs.values.contains(.failed))
                 if runs.isEmpty,
                     isOwed || !model.skips(of: uid).contains(where: { $0.through == instant })

@@ -72,6 +72,7 @@ extension Checker {
             abs(world.time(of: target.instant) - $0.committedAt) < 30_000
         }
         let wasPaused = history.edits.contains { $0.job?.pause != nil }
+        // The skip is excused by an edit within 30 s, any pause, or a cluster-wide fault.
         guard isQuiet, !wasPaused, evidence.isCalmForAll(at - 1_000, at + 10_000) else {
             return nil
         }
@@ -112,6 +113,7 @@ extension Checker {
         let moves = inspector.moves[history.uid] ?? []
         var place = 0
         for target in targets where target.isOwed && !target.isPaused {
+            // The first move of the job's cursor that reaches this time is when it was decided.
             while place < moves.count, moves[place].to < target.instant { place += 1 }
             let at = world.time(of: target.instant)
             let decidedAt = place < moves.count ? moves[place].at : world.now
@@ -191,6 +193,8 @@ extension Checker {
 
     /// Reports two executions that overlapped, unless a fault kept a node from preventing it.
     private func checkOverlap(_ older: Evidence.Start, _ newer: Evidence.Start) {
+        // An overlap is excused if one of the runs was taken from its node during a fault, and that
+        // node could not have predicted the newer run.
         let isExcused = [older, newer].contains { start in
             guard let claim = inspector.claimed[start.run] else { return false }
             let isTakenOver = claim.state == .lost || claim.isTakenOver || claim.isForgotten
@@ -206,7 +210,10 @@ extension Checker {
         evidence.unfencedOverlaps += 1
     }
 
-    /// Whether `node` had all that it takes to end its task before `successor` began.
+    /// Whether `node` could have predicted `successor`, and ended its own task in time.
+    ///
+    /// It could not after a manual start, an edit, a repair or a rollback of the store, with wrong
+    /// clocks, or while it was itself absent.
     private func couldForesee(_ successor: Evidence.Start, on node: Int, since: Int64) -> Bool {
         let key = successor.key
         let isAskedFor =

@@ -65,6 +65,8 @@ extension Checker {
         let start = delayed(by: rules)
         // It must not fall on the start of an earlier time that has a longer delay.
         let mayCollide = earlier.contains { other in
+            // The former jitter gives `time - difference` the same start. That can be a scheduled
+            // time only if it is whole seconds away, and the former jitter still applied to it.
             let difference = other.start - start
             return difference.isMultiple(of: 1_000) && time - difference <= other.through
         }

@@ -95,7 +95,7 @@ struct Checker {
     func targets(of history: JobEvidence, from created: Instant) -> [Target] {
         var found: [Instant: Target] = [:]
         for (index, editPeriod) in editPeriods(of: history.edits, from: created).enumerated() {
-            // Around its own end an edit may have been followed a little longer.
+            // The edit may still have been applied during the ambiguous span around the next one.
             let through = min(end, ambiguousSpan(history.edits, index + 1)?.to ?? editPeriod.to)
             let due = due(
                 editPeriod.spec,
@@ -107,6 +107,7 @@ struct Checker {
                 let instant = Instant(unixMilliseconds: milliseconds)
                 guard instant <= end else { break }
                 let isOwed = instant <= editPeriod.to && !isAmbiguous(instant, history.edits)
+                // If two edits yield the same time, the one that owes it takes precedence.
                 if let other = found[instant], other.isOwed, !isOwed { continue }
                 let isPaused =
                     editPeriod.pause.map {
@@ -166,6 +167,7 @@ struct Checker {
 
     // MARK: Verdicts (I10, I11)
 
+    /// Checks that each owed time up to the cursor has one verdict: a run, a start or a skip.
     private func checkVerdicts(_ history: JobEvidence, _ targets: [Target]) {
         guard let cursor = history.cursor, let created = history.edits.first?.createdAt else {
             return

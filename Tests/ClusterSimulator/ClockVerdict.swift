@@ -21,8 +21,9 @@ struct ClockVerdict {
     mutating func judge(among others: [Int64]) {
         let all = (others + [0]).sorted()
         let limit = 2 * (isFarOff ? Self.returnLimit : Self.limit)
-        // Twice the median, so that halves count.
+        // `middle` is twice the median and `limit` is doubled too, which avoids fractions.
         let middle = all[(all.count - 1) / 2] + all[all.count / 2]
+        // The clocks agree if more than half of them are within the limit of the median.
         let isAgreed = 2 * all.count { abs(2 * $0 - middle) <= limit } > all.count
         isDoubtful = isAgreed && abs(middle) > limit
         isFarOff = !isAgreed || isDoubtful

@@ -189,6 +189,7 @@ package struct DiagnosisScenario {
             guard case .pendingStart(let id, _) = item.subject, let wait = found[id] else {
                 continue
             }
+            // A stale claim says nothing about why the start waits.
             if case .stale = answer { continue }
             if case .refused = wait.obstacle, isTrue(wait) { continue }
             if wait.obstacle == .earlierBackfill { continue }
@@ -209,6 +210,7 @@ package struct DiagnosisScenario {
             )
             return
         }
+        // Keep the time since which each start has been "about to be claimed" without a break.
         imminentSince = found.filter(\.value.isImminent).mapValues {
             $0.start.flatMap { imminentSince[$0.id] } ?? world.now
         }
@@ -237,6 +239,8 @@ package struct DiagnosisScenario {
     }
 
     /// Judges a diagnosis by the runs, the starts and the nodes, without the store's rules.
+    ///
+    /// The job names, the rate of one start a minute and the 30 s cooldown are from `makeJobs()`.
     private func isTrue(_ wait: Diagnosis) -> Bool {
         guard let start = wait.start else { return false }
         let (now, open) = (world.storeClock, world.store.model.openRuns)

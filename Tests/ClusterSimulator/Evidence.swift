@@ -56,7 +56,7 @@ final class Evidence {
     private var nodeFaults: [Int: [TimeSpan]] = [:]
     /// Since when most clocks have been wrong alike.
     private var misledSince: Int64?
-    /// Since when a node's clock has been one that keeps out of the race.
+    /// Since when a node's clock has been so far off that the node must not claim runs.
     private var doubtfulSince: [Int: Int64] = [:]
 
     // Counted, not forbidden.
@@ -89,6 +89,7 @@ final class Evidence {
         tasks[grant.run] = task
         world.judge?.taskBegan(order)
         tasksByHost[task.host, default: []].append(task)
+        // A timer's run is passed to the timer clients, and is not among `starts`.
         if let key = grant.cause.timer { return world.timerClients?.started(grant, of: key) ?? () }
         let start = Start(
             run: grant.run,
@@ -145,7 +146,7 @@ final class Evidence {
         }
     }
 
-    /// Takes note of whether the clock of `node` is one that keeps it out of the race.
+    /// Records whether the clock of `node` stops it from claiming, which counts as its fault.
     func noteClock(_ node: Int, isDoubtful: Bool, at now: Int64) {
         if isDoubtful {
             doubtfulSince[node] = doubtfulSince[node] ?? now

@@ -207,6 +207,7 @@ final class FaultInjector {
         switch world.draw(0...2) {
         case 0:
             world.logLine("the store is away for \(length) ms")
+            // If nothing else can go wrong, tasks must survive this outage (invariant I26).
             if Set(world.setup.troubles).isSubset(of: [.outages, .settings]),
                 !world.setup.isOnOneHost, length < .minutes(4)
             {
@@ -215,6 +216,7 @@ final class FaultInjector {
             world.restartStore(for: length)
         case 1: cutOthers()
         default:
+            // The spared node loses its disk, and returns as a newcomer when the others are cut.
             spared.losePower()
             spared.disk = SimulatedNode.Disk()
             world.after(term * 4, "newcomer") { [unowned self] in
@@ -253,6 +255,7 @@ final class FaultInjector {
         world.after(length, "failover") { [unowned self] in
             guard let certain = world.store.durableState else { return }
             world.store.durableState = nil
+            // In one case of three, the delayed writes survive.
             guard world.draw(0...2) > 0 else { return }
             world.logLine("the store fails over and loses what it had not acknowledged")
             world.store.model = certain.model

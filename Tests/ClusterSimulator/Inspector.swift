@@ -6,6 +6,9 @@ internal import Manifests
 internal import Vocabulary
 
 /// Checks each call once the store has decided it, and each start.
+///
+/// Codes such as I12 name the invariants in `contributing/simulation.md`. Times of type `Int64`
+/// are true times in milliseconds.
 struct Inspector {
     /// A claimed run, as it was when it was claimed.
     struct Claimed {
@@ -157,6 +160,7 @@ struct Inspector {
         edits[uid]?[place].acknowledgedAt = time
     }
 
+    /// Records the time from which the editor meant an edit to apply, and when they began it.
     mutating func declared(
         _ uid: UID,
         _ revision: Revision,
@@ -197,6 +201,7 @@ struct Inspector {
         if !world.store.model.isLive(session) {
             report("I2", "\(session)", "a dead session has claimed", world)
         }
+        // A node must not claim from a store that has fewer writes than it once reported.
         let told = world.nodes[sender].highestWriteCount
         let head = world.store.model.identity(at: world.storeClock)
         if told.epoch == head.head.revision.epoch, told.writes > head.writes {
@@ -219,6 +224,7 @@ struct Inspector {
         if after < before { report("I10", name, "cursor from \(before) to \(after)", world) }
         cursors[item.job] = after
         moves[item.job, default: []].append(Move(to: after, at: world.now))
+        // The store accepts claims up to 500 ms ahead of its clock.
         if to > world.storeClock.advanced(by: .milliseconds(500)) {
             report("I13", name, "\(to) was claimed at \(world.storeClock)", world)
         }
@@ -344,6 +350,7 @@ struct Inspector {
         }
     }
 
+    /// Records that a run was closed by an order, and not by a report of its node.
     mutating func answered(_ run: RunID, as state: RunState, _ world: World) {
         close(run, state, world)
     }
@@ -411,8 +418,8 @@ struct Inspector {
             shard: start.key.shard
         )
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
-        // Only a job that repeats nothing, and that nobody has edited or repaired, starts only
-        // once.
+        // A second start of a scheduled time is a violation only if the job has no retries, repeats
+        // no lost runs and was neither edited nor repaired, and the store was never rolled back.
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,
             startsOfInstants[whole, default: 0] > 1, world.evidence.rollbacks == 0,
@@ -462,6 +469,7 @@ struct Inspector {
         sessionsByNode = sessionsByNode.filter { [issuedSessions] in issuedSessions.contains($1) }
     }
 
+    /// Records that an operator accepted the store's history, which ends all sessions and runs.
     mutating func accepted(_ world: World) {
         acceptedAt.append(world.now)
         for session in world.store.model.sessions { endedByOperator.insert(session.id) }

@@ -47,7 +47,7 @@ final class Judge {
             "sharded": spec { $0.flow.shards = .count(2) },
             "timed": spec { $0.timers = TimerSpec() },
             "killed": spec(lasting: 150),
-            // These two keep the cluster busy with long waits that are asked for.
+            // Starts of these two wait long by design, behind a running run or for the pool.
             "queued": spec(lasting: 100) { $0.overlap = .queue },
             "pooled": spec(lasting: 100) { $0.flow.pool = "db" },
         ]
@@ -82,7 +82,8 @@ final class Judge {
     }
 
     func taskBegan(_ order: RunOrder) {
-        // A follower and a retry come due with the task before them.
+        // The follower is due when the 1 s task of "first" ends. A retry is due after the 1 s
+        // task that fails, and 1 s of backoff.
         if order.name.name == "first" { owed[.follower] = world.now + .seconds(1) }
         if isMeantToFail(order) { owed[.retried] = world.now + .seconds(2) }
         guard let work = Work(rawValue: order.name.name), !isMeantToFail(order) else { return }
@@ -92,6 +93,7 @@ final class Judge {
             begunShards = []
         }
         doneCount += 1
+        // The next scheduled run is owed at once; other work only when it is ordered again.
         owed[work] = work == .scheduled ? world.now + Self.period : nil
         // Some are left to succeed, since only a success ends the incident of a lost run.
         guard work == .killed, world.happens(70) else { return }
@@ -108,6 +110,7 @@ final class Judge {
     }
 
     private func keepOrdering() {
+        // Work that is not owed is ordered with a chance of 50%; a timer is due after 2 s.
         for work in Work.allCases where owed[work] == nil && world.happens(50) {
             owed[work] = world.now + .seconds(work == .timed ? 2 : 0)
             if work == .timed {

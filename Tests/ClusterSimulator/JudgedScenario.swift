@@ -32,6 +32,10 @@ package struct JudgedScenario {
         self.fault = fault
     }
 
+    /// Runs the scenario, checking three invariants every second.
+    ///
+    /// J1: overdue work has a listed problem and an alert. J2: both are gone within 15 minutes
+    /// of the repair. J3: a healthy cluster has neither.
     package func run() -> Outcome {
         world.nodes = (0..<world.setup.nodes).map { SimulatedNode($0, in: world) }
         let judge = Judge(world)

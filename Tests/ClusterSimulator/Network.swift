@@ -43,6 +43,7 @@ extension World {
         let errors = nodes.filter { node in
             node.isUp && !node.isFrozen && !network.cutFromPeers.contains(node.index)
         }.map { $0.clock.error(at: now) }
+        // A clock is wrong if it is off by over 500 ms, and two agree if they are within a second.
         let wrong = errors.filter { abs($0) > 500 }
         let largestAgreeingGroup =
             wrong.map { one in wrong.count { abs($0 - one) <= 1_000 } }.max() ?? 0

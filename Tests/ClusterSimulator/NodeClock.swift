@@ -58,7 +58,7 @@ struct NodeClock {
         bootRate = rate
     }
 
-    /// The machine starts anew.
+    /// Restarts the machine, whose boot clock then shows 20 seconds.
     mutating func reboot(at now: Int64) {
         (bootBase, bootAnchor, suspended) = (20_000, now, 0)
     }

@@ -6,6 +6,8 @@ internal import Manifests
 internal import Vocabulary
 
 /// Tracks attempts independently, and never reads the store's steps.
+///
+/// The rules R1 to R5 are listed in `contributing/simulation.md`.
 struct RepairChecker {
     /// One job at one instant.
     private struct Step: Hashable {
@@ -106,13 +108,16 @@ struct RepairChecker {
         // Scheduled times up to this one must have left the chain: all of them in a serial chain,
         // and none for a run that is not of a serial backfill.
         let lastAhead = isSerial ? .endOfTime : ofBackfill ?? .startOfTime
+        // A time whose first job still waits has not entered the chain yet.
         let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.scheduledTime)
-        // What the same claim has granted after it comes next, and is checked then.
+        // Count only the open runs seen so far. Others that the same claim has granted are checked
+        // when their turn comes.
         let earlier = open.filter { open in
             attempts[open]?.contains { world.inspector.claimed[$0.record.id]?.state == .open }
                 == true
         }
         let takesTurns = lastAhead > .startOfTime
+        // A run that takes turns must also wait for every time of a serial backfill.
         let ahead = (earlier.map(\.instant) + midway).filter { other in
             let isOfSerialBackfill = backfills[other, default: .startOfTime] > .startOfTime
             return other <= lastAhead || (takesTurns && isOfSerialBackfill)
@@ -154,6 +159,7 @@ struct RepairChecker {
     func finish(_ graph: JobGraph) {
         let (open, waiting) = work(in: graph)
         let busy = Set(open.map(\.instant) + waiting.map(\.key.scheduledTime))
+        // With `.narrow`, nodes take few runs at a time, so a long wait is no violation.
         if let pendingStart = waiting.first, open.isEmpty, world.now - lastClaim > .minutes(3),
             pendingStart.notBefore.duration(to: world.instant(world.now)) > .seconds(180),
             !world.setup.has(.narrow)
@@ -179,14 +185,14 @@ struct RepairChecker {
             lastAttempts(Step(job: $0, instant: step.instant))
         }
         let since = ends.compactMap { $0?.endedAt }.max() ?? .min
-        // A step before it that ran again has taken the order back.
+        // An ordered retry must have begun, unless an earlier step ran again or a pause intervened.
         if let order = orders[step], began < order, since < order, !mayBePaused(uid, since: order),
             !isReopened(step, since: order, in: graph)
         {
             report("R3", step, "its retry has not run")
         }
         let isMet = !ends.isEmpty && ends.allSatisfy { $0?.hasSucceeded == true }
-        // A job that a pause has passed over since has a success that no longer counts.
+        // The success of an earlier job no longer counts if a pause has since skipped that job.
         let mayBeStale = graph.order.prefix { $0 != step.job }.contains { name in
             let last = attempts[Step(job: name, instant: step.instant)]?.last?.at ?? 0
             guard let uid = graph.members[name]?.uid else { return false }
@@ -198,6 +204,7 @@ struct RepairChecker {
                 } == true
             return isRetied || mayBePaused(uid, since: last, until: since)
         }
+        // Report a step that last began before its needs succeeded, unless something explains it.
         guard isMet, began < since, !mayBeStale, !mayBePaused(uid, since: since),
             !isReopened(step, since: since, in: graph), !isEverTied(step.job, uid)
         else { return }

@@ -90,6 +90,7 @@ final class Repairing {
         for approval in runs where approval.state.isOpen && isApproval(approval) {
             answer(approval)
         }
+        // The width of each range is the weight of its action.
         switch world.draw(0...39) {
         case 0...11: rerun(run, .failure)
         case 12...16: rerun(run, .always)
@@ -143,6 +144,7 @@ final class Repairing {
     }
 
     private func rerun(_ run: RunRecord, _ scope: FlowOrder.Rerun.Scope) {
+        // The injected bug: a retry of the first job starts a new scheduled time instead.
         if world.mutant == .retryIsNewInstant, run.name.name == Self.first {
             return world.master?.startByHand(Self.first) ?? ()
         }

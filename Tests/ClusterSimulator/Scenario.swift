@@ -67,6 +67,7 @@ package struct Scenario: Sendable {
             ]
             .contains($0)
         }
+        // A blackout is drawn for one seed in 30, and each other older trouble for one in 4.
         var drawn = Trouble.allCases.filter { trouble in
             !isAddedLater(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
@@ -195,6 +196,8 @@ package struct Scenario: Sendable {
         var words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
         // The trace of a repair covers its scheduled time in all jobs.
         if first.invariant.hasPrefix("R") { words = [String(first.text.split(separator: " ")[1])] }
+        // Whether a line names one of `words`, ignoring its sender (" from n…") and a leading
+        // "WORD starts".
         func isAboutSubject(_ text: String) -> Bool {
             let text = text.split(separator: " from n")[0]
             return words.contains { word in
@@ -202,9 +205,11 @@ package struct Scenario: Sendable {
                 return isNamedInside || text.hasSuffix(word) || text.contains("\(word):")
             }
         }
+        // Whether a line names no job (`job-…`, `step-…`), and is not a "… gets …" line.
         func isAboutCluster(_ text: String) -> Bool {
             !["job-", "step-", " gets "].contains { text.contains($0) }
         }
+        // Show the last 20 and 30 lines of the two kinds, up to a minute after the violation.
         let before = lines.indices.filter { lines[$0].at <= first.at + 60_000 }
         let near =
             before.filter { isAboutSubject(lines[$0].text) }.suffix(20)

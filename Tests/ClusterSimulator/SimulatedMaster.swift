@@ -85,7 +85,7 @@ final class SimulatedMaster {
             .advanced(by: world.mutant == .masterClockBelieved ? .zero : correction)
     }
 
-    /// Whether most clocks, this one among them, are about right: else nobody knows the time.
+    /// Whether most clocks, counting this one, are within 450 ms of true time, as an edit needs.
     private var isTimeKnown: Bool {
         let errors =
             world.nodes.filter(\.isUp).map { $0.clock.error(at: world.now) }
@@ -93,7 +93,7 @@ final class SimulatedMaster {
         return 2 * errors.count { abs($0) <= 450 } > errors.count
     }
 
-    /// Changes a job as it is now: reads it, edits it, commits if nobody was faster.
+    /// Reads a job, edits it, and commits if nobody was faster; a `nil` from `change` deletes it.
     func edit(_ name: String, _ change: @escaping (Job, Instant) -> Job?) {
         guard !isIdle else { return }
         world.send(.object(key(name)), from: World.masterIndex) { [unowned self] reply in

@@ -13,6 +13,7 @@ extension SimulatedNode {
             return sendToStore(request, reply)
         }
         checkHistory { [unowned self] error in
+            // A store that has lost history may still be read, but not written.
             if let error, request.isWriting || error.isConnectivityFailure {
                 return reply(.failed(error))
             }
@@ -91,6 +92,7 @@ extension SimulatedNode {
                 revision: renewal.head.revision,
                 writes: renewal.writes
             )
+            // The renewal is itself one write, which must not mask a lost one.
             if let error = verifyHistory(mark, since: view, after: 1) { return .failed(error) }
         case (.outcomes(let outcomes), .claim(_, let id, _)):
             let hasWon = outcomes.contains {

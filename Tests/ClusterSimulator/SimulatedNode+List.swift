@@ -146,7 +146,7 @@ extension SimulatedNode {
                     plan.recordPage((batches, applied(batches)))
                     follow(plan)
                 case .failed(.compacted):
-                    plan.recordPage(nil)
+                    plan.recordPage(nil)  // The changes are gone, so the plan asks for a snapshot.
                     follow(plan)
                 default: endCatchUp(retryingAfter: 1_000)
                 }
@@ -164,7 +164,7 @@ extension SimulatedNode {
         return .applied(disk.position)
     }
 
-    /// - Parameter retry: When to try again; `nil`: it is done.
+    /// Ends the catch-up, and tries again after `retry` milliseconds unless that is `nil`.
     private func endCatchUp(retryingAfter retry: Int64?) {
         isCatchingUp = false
         let isAsked = needsAnotherCatchUp
@@ -186,7 +186,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Something has moved: edits, pending starts, kills.
+    /// Reacts to a change in the store's counters of edits, pending starts or kills.
     func handlePulse(_ pulse: StorePulse) {
         if pulse.head != disk.position {
             // Three members read at once, and the others give gossip a second.
@@ -200,7 +200,7 @@ extension SimulatedNode {
         lastPulse = pulse
     }
 
-    /// What `PendingStartWatch` does around the same machine.
+    /// Performs the machine's actions, as `PendingStartWatch` does in a real node.
     private func watchStarts(_ event: PendingStartMachine.Event) {
         for action in startWatch.handle(event, at: monotonic) {
             switch action {

@@ -44,6 +44,7 @@ extension SimulatedNode {
         }
     }
 
+    /// Sends the notifier the result of `question`, as of the first time that the store runs it.
     private func read(_ question: @escaping () -> NotifierMachine.Event) {
         var answer: NotifierMachine.Event?
         ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
@@ -56,7 +57,8 @@ extension SimulatedNode {
 
     private func commit(_ writes: [LedgerWrite]) {
         var result = CommitResult.done
-        // The first write is the condition that this node is still the notifier.
+        // The first write is the condition that this node is still the notifier, and the second is
+        // its record. The mutant drops the condition from commits that have further writes.
         let dropsFence = world.mutant == .notifierUnfenced && writes.count > 2
         let kept = dropsFence ? Array(writes.dropFirst()) : writes
         let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in

@@ -1,4 +1,6 @@
-// What `RunManager` does around `OutageRule`, and that it ends no task without need (I24).
+// Simulates how `RunManager` applies `OutageRule`, and checks that no task is ended without need.
+//
+// I24 and I26 are invariants, which `contributing/simulation.md` lists.
 
 internal import StoreFixtures
 internal import LockLease
@@ -80,9 +82,12 @@ extension SimulatedNode {
         // Half a term between TERM and KILL, the margin, and the error of the clock.
         let soon = world.instant(world.now + world.setup.term / 2 + 3_000).unixMilliseconds
         let isDueSoon = !cron.due(after: key.scheduledTime.unixMilliseconds, through: soon).isEmpty
+        // A start may be pending if the job had one at the last update, or there was no update.
         let mayWait = waitingStarts.map { $0[key.job] != nil } ?? true
         let isLimited = spec.overlap != .allow(limit: nil) || spec.flow.isSerial
         let mayOverlapNextRun = isLimited && (isDueSoon || mayWait)
+        // Ending the task is justified if another run could begin in its place: a repetition, a
+        // run of its pool, the job's next run, or a job that follows it.
         if spec.nodeLoss != .lost || spec.flow.pool != nil || mayOverlapNextRun { return }
         guard !startsAnotherJob(order.name.name, endingAs: .lost) else { return }
         let text = "\(key) was ended in an outage, though nothing could begin in its place"

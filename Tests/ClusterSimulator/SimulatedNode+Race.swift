@@ -50,6 +50,8 @@ extension SimulatedNode {
         return found
     }
 
+    /// Schedules a wake-up for when this node's clock shows `instant`, unless one comes earlier.
+    ///
     /// The product reads the wall clock once a second to detect a jump; here a clock that is set
     /// notifies its node.
     private func wake(at instant: Instant) {
@@ -58,7 +60,7 @@ extension SimulatedNode {
         if let wakeAt, wakeAt <= due, wakeAt > world.now { return }
         wakeAt = due
         world.after(due - world.now, on: self, "wake") { [unowned self] in
-            guard wakeAt == due else { return }
+            guard wakeAt == due else { return }  // Another wake-up has replaced this one.
             wakeAt = nil
             handleEvent(.deadlineReached)
         }
@@ -169,7 +171,7 @@ extension SimulatedNode {
         if world.mutant == .overlapIsLocal, items.contains(where: { isBusyHere($0.job) }) {
             return handle(.failed(id, isUnknown: false))
         }
-        let isResent = claims[id] != nil
+        let isResent = claims[id] != nil  // A claim stays there while its outcome is unknown.
         if world.mutant == .unknownIsRead, isResent { return lookUpOutcome(id, items) }
         if isResent { resentClaims[id] = .unanswered }
         claims[id] = items
@@ -318,7 +320,7 @@ extension SimulatedNode {
             startedAnyway = nil
             return handle(.adopted([order]))
         }
-        let chance = Double(world.draw(0...99)) / 100
+        let chance = Double(world.draw(0...99)) / 100  // The jitter of the retry delay.
         if let key = run.timer {
             return finish(TimerEnd(run.completion(chance: chance), of: key), of: run.report.key.job)
         }
@@ -326,6 +328,7 @@ extension SimulatedNode {
         flush(in: 5)
     }
 
+    /// Sends the queued completions after `delay` milliseconds, one batch at a time.
     private func flush(in delay: Int64) {
         guard !isFlushing, !completions.isEmpty else { return }
         isFlushing = true
@@ -336,6 +339,7 @@ extension SimulatedNode {
         }
     }
 
+    /// Sends up to 200 leading completions of `session`; they stay queued until the store has them.
     private func deliver(_ session: SessionID) {
         let batch = Array(completions.prefix { $0.session == session }.prefix(200))
         ask(.finish(session, batch.map(\.completion))) { [unowned self] reply in

@@ -61,7 +61,7 @@ extension SimulatedNode {
                 disk.journal.remove(run)
                 finished.insert(run)
                 let grant = active.order.grant
-                // The runner needs a moment to learn of an exit, but no deadline comes before it.
+                // Invariant I25: a task that has ended by itself is not reported as stopped.
                 if [.lost, .timedOut].contains(state), !isLeaving, let task = active.task,
                     task.hasEndedBeforeAnySignal
                 {
@@ -132,6 +132,7 @@ final class SimulatedTask {
     private func scheduleOwnEnd() {
         let expected = due
         world.after(due - world.now, "task") { [unowned self] in
+            // If a sleep has moved `due`, a later event ends the task.
             guard isAlive, due == expected else { return }
             ownEnd = world.now
             end(with: .code(fails ? 1 : 0))

@@ -11,6 +11,7 @@ extension SimulatedNode {
             return askWitnessed(request, answer: answer)
         }
         let failureMode = world.fault?.call == call ? world.fault?.failureMode : nil
+        // A stall is a hang that the monitor does not see, so it gets no ticket.
         let ticket =
             failureMode == .stalls
             ? nil : activities.begin(.storeCall(call.rawValue), isSlow: false, at: monotonic)
@@ -25,6 +26,7 @@ extension SimulatedNode {
         case nil: askWitnessed(request, answer: finish)
         case .fails: world.after(5, on: self, "fault") { finish(.failed(.unavailable("broken"))) }
         case .hangs, .stalls:
+            // The call reaches the store only when the scenario's time is over.
             world.after(world.setup.length - world.now, on: self, "fault") { [unowned self] in
                 askWitnessed(request, answer: finish)
             }

@@ -59,6 +59,7 @@ extension SimulatedNode {
     /// How long a node may rely on its session after sending a renewal: 0.6 of the term.
     private var trustLength: Int64 { world.setup.term * 6 / 10 }
 
+    /// The time from which trust counts; the mutant wrongly uses the time of the response.
     private func trustBase(_ sentAt: MonotonicInstant) -> MonotonicInstant {
         world.mutant == .trustFromAnswer ? monotonic : sentAt
     }
@@ -92,6 +93,7 @@ extension SimulatedNode {
     }
 
     private func ask(_ peer: NodeName, _ question: OutageQuestion) {
+        // This mutant acts as if the peer had promised, without waiting for its answer.
         if world.mutant == .promiseAssumed,
             let session = world.nodes.first(where: { $0.name == peer })?.session
         {

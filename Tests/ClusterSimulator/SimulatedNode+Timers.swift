@@ -26,7 +26,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Sends an end until the store has answered; of two for one run, only the first.
+    /// Sends an end until the store answers; meanwhile, other ends of the same run are dropped.
     func finish(_ end: TimerEnd, of job: UID, isRepeated: Bool = false) {
         guard timerEnds.insert(end.completion.run).inserted || isRepeated else { return }
         ask(isWriting: true) { [unowned world] () throws(StoreError) in

@@ -182,6 +182,7 @@ final class SimulatedNode {
         world.logLine("\(name) starts")
         let orphans = disk.journal.sorted().compactMap { world.evidence.tasks[$0] }
             .filter { $0.isAlive && $0.host == index && $0.boot == boot }
+        // Orphans get TERM now and KILL after 2 s. All delays are in simulated milliseconds.
         for orphan in orphans { orphan.signal(.terminate) }
         world.after(orphans.isEmpty ? 5 : 2_000, on: self, "adopt") { [unowned self] in
             for orphan in orphans where orphan.isAlive { orphan.signal(.kill) }
@@ -237,7 +238,7 @@ final class SimulatedNode {
         if world.alerting != nil { beginNotifier() }
     }
 
-    /// Gossip measures all the time; here what changes by itself is looked at now and then.
+    /// Checks the clock every 30 s, in place of the continuous measurements of gossip.
     private func watchClock() {
         world.after(30_000, on: self, "clock") { [unowned self] in
             lookAtClock()

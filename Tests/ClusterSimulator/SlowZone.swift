@@ -21,7 +21,7 @@ enum SlowZone: String, CaseIterable {
         }
     }
 
-    /// When summer time begins and ends, in minutes since 1970, from 2023 to 2030.
+    /// When summer time begins and ends, in minutes since 1970, from 2022 to 2030.
     private struct Changes {
         let begins: [Int64]
         let ends: [Int64]

@@ -122,6 +122,7 @@ extension World {
         }
         // The connections are to a server that is gone: only a request for its identity proceeds.
         if store.contacts[sender, default: store.life] != store.life, !request.isIdentify {
+            // A node keeps failing until it asks; the master and the mutant simply reconnect.
             let mustIdentify = sender != Self.masterIndex && mutant != .historyIgnored
             if !mustIdentify { store.contacts[sender] = nil }
             return fail(call, .unavailable("connection lost"), soon: true)
@@ -142,7 +143,7 @@ extension World {
         let request: StoreRequest
         let sender: Int
         let sentAt: Int64
-        /// The store's, when it was sent: a connection does not outlive a server.
+        /// The store's `life` when the call was sent; a connection does not outlive its server.
         let life: Int
         private var answer: ((StoreReply) -> Void)?
 
@@ -206,7 +207,7 @@ extension World {
         deliver(call, reply, life: store.life)
     }
 
-    /// Takes the answer back, unless the way or the store is gone by then.
+    /// Delivers the reply, unless the sender is cut off or the store has restarted by then.
     private func deliver(_ call: Call, _ reply: StoreReply, life: Int) {
         after(draw(store.latency), "answer") { [unowned self] in
             let isCut = network.cutFromStore.contains(call.sender)

@@ -8,6 +8,14 @@ internal import Runner
 internal import Vocabulary
 
 /// Sets timers, and replaces or cancels them right at their time.
+///
+/// Violations are reported under these rules:
+/// - T1: No round of a timer starts more often than the job's retries allow.
+/// - T2: A timer whose cancel was confirmed never starts.
+/// - T3: Every acknowledged timer is kept and comes to an end, and is done only after a start.
+/// - T4: A claim has a higher fence than the last, and is not early.
+/// - T5: A pool's rate and limit hold, and its places are freed.
+/// - T6: A group's limit and order hold.
 final class TimerClients {
     private static let name = "job-timers"
     private static let pool = ObjectKey(tenant: "t", kind: .pool, name: "shop")
@@ -18,7 +26,7 @@ final class TimerClients {
     private let uid: UID
     private let spec: JobSpec
     private var count = 0
-    /// Those whose setting, and whose cancel, was answered with success.
+    /// The timers for which the store has answered a change, and those it confirmed as cancelled.
     private var acknowledged: Set<TimerKey> = []
     private var cancelled: Set<TimerKey> = []
     /// How often a task has begun for each round of each timer.
@@ -104,6 +112,7 @@ final class TimerClients {
                 return
             }
             world.logLine("\(key): \(answer.result)")
+            // This deliberate bug trusts the state from before the request, which T2 must detect.
             let isMistaken =
                 world.mutant == .cancelByEarlierLook && request == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
@@ -159,6 +168,7 @@ final class TimerClients {
             return other.state == .running || keepsPlace
         }
         if holders >= limit { report("T6", key, "it was claimed beyond its group's limit") }
+        // A first claim must follow the due times, and for equal ones the order of acceptance.
         guard let place = unclaimed.firstIndex(of: key) else { return }
         let isOvertaking = others.contains { other in
             guard other.state == .waiting, other.started == 0,

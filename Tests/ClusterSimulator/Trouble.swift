@@ -48,7 +48,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case forgery
     /// Records are removed soon.
     case prune
-    /// Processes stop or die exactly where it hurts.
+    /// Processes are paused or killed at the critical moments that ``Point`` lists.
     case points
     /// Nodes stop in good order and come back.
     case leave

@@ -18,6 +18,10 @@ extension World {
         master?.create(name, Job(spec: makeSpec()), uid: UID(uid))
     }
 
+    /// Draws a random spec.
+    ///
+    /// A value that is repeated in a `pick` is more likely, and `happens` takes a percentage. Plain
+    /// numbers for times are milliseconds.
     private func makeSpec() -> JobSpec {
         var behaviour = TaskBehaviour()
         behaviour.longest = pick([1_000, 5_000, 20_000, 90_000])
@@ -46,7 +50,8 @@ extension World {
         if happens(5) { spec.route = .node(NodeName("n1")) }
         if setup.has(.prune) { spec.keep.runs = pick([1, 3, 100]) }
         if setup.has(.settings), happens(15) { spec.flow.outageGrace = .seconds(60) }
-        // Only the store knows whether an attempt follows a failure and a loss.
+        // These jobs often fail or are lost, and may retry once for each. Only the store knows
+        // whether another attempt follows, which matters for alerts.
         if setup.has(.alerts), happens(25) {
             behaviour.longest = 90_000
             behaviour.failsInPercent = 60
@@ -122,6 +127,7 @@ extension World {
                 (spec.schedule, spec.timeZone) = (schedule, zone)
             }
             var job = job.edited(with: spec, at: now)
+            // This mutant (a deliberate bug for the checks to find) drops the old jitter at once.
             for index in job.eras.indices where mutant == .jitterMovesAtOnce {
                 job.eras[index].keepsDelay = false
             }

@@ -17,6 +17,7 @@ extension World {
         let isNext = { (key: RunKey) in
             key.job == run.key.job && key.scheduledTime == run.key.scheduledTime && key.attempt == 2
         }
+        // Once attempt 2 has been claimed, its pending start is gone and cannot be checked.
         guard !(store.model.runs + evidence.archived).contains(where: { isNext($0.key) }) else {
             return
         }
@@ -24,6 +25,7 @@ extension World {
         func report(_ invariant: String, _ text: String) {
             evidence.report(invariant, at: now, run.name.name, "\(run.key) \(text)")
         }
+        // The task ended by itself, and its runner never signalled it.
         if task.ownEnd != nil, task.stoppedAt == nil {
             let real: RunState = task.fails ? .failed : .succeeded
             if run.state != real { report("I23", "has \(real), and is recorded as \(run.state)") }

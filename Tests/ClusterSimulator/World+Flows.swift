@@ -51,11 +51,13 @@ extension World {
     }
 
     func injectFlowBugs(after completions: [Completion]) {
+        // Lose the pending start of a follower, as if its separate write had never happened.
         if mutant == .followUpApart, happens(5),
             let start = store.model.waiting.last(where: { $0.cause == .after })
         {
             store.model.forgeWaiting(start.id)
         }
+        // When a run ends, also count one of the job's open shards as succeeded.
         if mutant == .partCountedTwice,
             let ended = completions.first.flatMap({ store.model.run($0.run) }),
             let other = store.model.openRuns.first(where: {

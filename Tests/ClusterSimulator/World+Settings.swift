@@ -27,6 +27,7 @@ extension World {
         master?.create(Self.calendar, freeze)
         var spec = JobSpec(task: .shell(ShellTask(command: TaskBehaviour().command)))
         spec.overlap = .allow(limit: nil)
+        // No node has this tag, so the job's starts keep waiting.
         spec.selector.tags = ["rack": "none"]
         master?.create("backlog", Job(spec: spec), uid: UID("backlog"))
         after(.seconds(30), "backlog") { [unowned self] in

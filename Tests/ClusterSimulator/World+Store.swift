@@ -94,6 +94,7 @@ extension World {
         var outlook = store.model.startOutlook(perJob: PendingStartMachine.limit, at: storeClock)
         if mutant == .oneWindowOfStarts { outlook.due = Array(outlook.due.prefix(Self.backlog)) }
         if mutant == .startsByTwoClocks {
+            // The next start is read at a later time, so one that falls due in between is missed.
             let later = storeClock.advanced(by: .milliseconds(2 * draw(store.latency)))
             outlook.next = store.model.startOutlook(perJob: 0, at: later).next
         }
@@ -148,7 +149,8 @@ extension World {
         from sender: Int
     ) throws(StoreError) -> [ClaimOutcome] {
         let taken = mutated(items)
-        // The mutant goes by what the sender saw earlier, whatever the pool's use is now.
+        // The mutant goes by what the sender saw earlier, whatever the pool's use is now: a limit
+        // of 100 admits the claim, and 0 refuses it.
         if mutant == .poolCheckedBefore { setPool(to: sawRoom.contains(id) ? 100 : 0) }
         var clock = storeClock
         if mutant == .futureTaken { clock = clock.advanced(by: .seconds(600)) }
@@ -258,6 +260,7 @@ extension World {
             )
         }
         if mutant == .finishWithoutFence {
+            // Reopen the runs and report as their own session, so that the store accepts the ends.
             for completion in completions { store.model.forgeOpen(completion.run) }
             if let run = completions.first.flatMap({ store.model.run($0.run) }) {
                 session = run.session

@@ -156,6 +156,7 @@ final class World {
 
     private func perform(_ entry: Entry) {
         events += 1
+        // Combine the time, the node and the tag's length into one word for the digest.
         let mark = UInt64(bitPattern: now) ^ UInt64(truncatingIfNeeded: entry.node) << 48
         mix(mark ^ UInt64(entry.tag.utf8CodeUnitCount) << 40)
         entry.run()
@@ -177,7 +178,7 @@ struct Setup {
     var troubles: [Trouble] = []
     /// How long faults are injected.
     var length: Int64 = .hours(2)
-    /// The sessions' term; much else goes by it.
+    /// The sessions' term, from which many other time limits are derived.
     var term: Int64 = .seconds(10)
     /// Whether the store knows at once that a process is gone.
     var isOnOneHost = false

@@ -29,6 +29,8 @@ import Testing
 
     @Test func `excuses a node only while its clock is off`() {
         let evidence = Evidence()
+        // Node 1's clock is doubtful from 10 s to 40 s. `isCalm` takes a node and a period in
+        // milliseconds, and is true if the node had no fault then, and so has no excuse.
         evidence.noteClock(1, isDoubtful: true, at: 10_000)
         evidence.noteClock(1, isDoubtful: true, at: 20_000)
         #expect(!evidence.isCalm(1, 30_000, 31_000))

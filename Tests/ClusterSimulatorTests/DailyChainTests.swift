@@ -62,7 +62,10 @@ import Vocabulary
         }
     }
 
-    /// The day on whose noon the cluster starts, and each `pay` with its `sync`; all in UTC.
+    /// Each row has the day at whose noon the cluster starts, and each `pay` with its `sync`.
+    ///
+    /// All times are in UTC. Both jobs are due at 01:30 while their own zone has standard time, and
+    /// at 00:30 while it has summer time. `pay` uses the latest `sync` that is not later than it.
     @Test(arguments: [
         // New York goes forward: its evening comes before Berlin's night.
         (
@@ -86,6 +89,7 @@ import Vocabulary
     }
 
     @Test func `keeps its scheduled time when it continues after midnight`() {
+        // `sync` takes ten minutes, so `load` starts after midnight in Berlin.
         let found = days(from: "03-27", sync: "55 23 * * *", pay: "0 0 * * *")
         let syncs = ["03-27T22:55", "03-28T22:55", "03-29T21:55"].map(Self.instant)
         let pays = ["03-28T04:00", "03-29T04:00", "03-30T04:00"].map(Self.instant)
@@ -100,6 +104,7 @@ import Vocabulary
             pay: "0 20 * * *",
             jitter: .seconds(1_200)
         )
+        // Without jitter, both are due at 00:00 UTC; `pay` must wait for the delayed `sync`.
         let delays = (found["pay"] ?? []).map { $0[0].duration(to: $0[1]) }
         #expect(delays.count == 3 && delays.allSatisfy { $0 > .zero && $0 <= .seconds(1_200) })
     }

@@ -26,6 +26,7 @@ import Testing
 
     @Test(arguments: DiagnosisScenario.Mistake.allCases)
     func `is detected as wrong after an injected bug`(_ mistake: DiagnosisScenario.Mistake) {
+        // That bug reads only the oldest 1,000 starts, so it needs a longer backlog to show.
         let backlog = mistake == .oldestStartsOnly ? 1_500 : 0
         // Seed 0 gives one node with only two slots, and seed 7 two nodes with eight each.
         let seed: UInt64 = mistake == .slotsIgnored ? 0 : 7

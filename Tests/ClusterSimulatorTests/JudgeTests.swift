@@ -26,6 +26,7 @@ import Testing
             fault: LastingFault(call: .pendingStarts, failureMode: .stalls),
             listsOverdueWork: false
         )
+        // J1 is violated when work is overdue and no problem is listed or no alert is open.
         #expect(scenario.run().violations.map(\.invariant) == ["J1"])
     }
 }

@@ -34,6 +34,7 @@ import Vocabulary
         // Between two instants, with nothing under way.
         world.run(until: .hours(1) + .minutes(2) + .seconds(30))
         for node in world.nodes { node.losePower() }
+        // Tell the checker that the whole cluster is disturbed during this time.
         world.evidence.trouble(nil, from: world.now, to: .hours(25) + .minutes(3))
         world.run(until: .hours(25) + .minutes(2) + .seconds(30))
         for node in world.nodes { node.start() }
@@ -92,10 +93,12 @@ import Vocabulary
     }
 
     @Test func `all runs the oldest up to its limit, and only those within the window`() {
+        // The job misses 24 times, from 01:30 to 24:30.
         let limited = world(spec("30 * * * *", .all(limit: 5)))
         #expect(limited.evidence.violations == [])
         #expect(verdicts(limited).runs == (1...5).map { instant(hour: $0, minute: 30) })
         #expect(verdicts(limited).skipped == [.limit: 19])
+        // The nodes return at 25:02:30, so a window of six hours begins with the time 19:30.
         var narrow = spec("30 * * * *", .all(limit: 100))
         narrow.catchUpWindow = .seconds(6 * 3_600)
         let windowed = world(narrow)

@@ -9,6 +9,8 @@ import Testing
     ///
     /// A seed that is out of date only makes the test slower. `simulate-cluster mutants` prints the
     /// current ones, and also tries the mistakes that are not listed here.
+    ///
+    /// The rules are listed in `contributing/simulation.md`; an empty prefix accepts any rule.
     static let mistakes: [(Mutant, String, UInt64)] = [
         (.cursorNotCompared, "", 1),
         (.fenceNotRaised, "", 1),

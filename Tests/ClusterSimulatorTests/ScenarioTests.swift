@@ -37,6 +37,7 @@ import Testing
 
     @Test func `report an injected bug with its seed, its trace and how to reproduce it`() throws {
         let find = try #require(MutationGate.find(.cursorNotCompared))
+        // Choose the same faults as `MutationGate.find` did, to repeat the scenario that it found.
         let drawn = Scenario(seed: find.seed).troubles.filter {
             ![.blackout, .flows, .quickRetries].contains($0)
         }

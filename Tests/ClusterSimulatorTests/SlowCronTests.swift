@@ -4,6 +4,7 @@ import Testing
 
 /// Checks the reference evaluator against well-known dates.
 @Suite struct `The slow evaluator` {
+    /// The times due in the `hours` after `from`, in Unix seconds.
     private func due(_ text: String, _ zone: String, _ from: Int64, hours: Int64) -> [Int64] {
         SlowCron(text, zone: zone)?.due(
             after: from * 1_000,
@@ -13,6 +14,7 @@ import Testing
     }
 
     @Test func `knows the days on which clocks change`() {
+        // Times and offsets are in minutes.
         // 2026-03-29T01:00Z and 2026-10-25T01:00Z.
         #expect(SlowZone.berlin.offset(at: 1_774_746_000 / 60 - 1) == 60)
         #expect(SlowZone.berlin.offset(at: 1_774_746_000 / 60) == 120)
@@ -33,8 +35,10 @@ import Testing
         // In Berlin 02:00 to 03:00 is skipped on 2026-03-29; the gap ends at 01:00Z.
         let midnight: Int64 = 1_774_742_400
         #expect(due("30 2 * * *", "Europe/Berlin", midnight, hours: 12) == [midnight + 3_600])
+        // A schedule with `*` in its minutes follows the clock, so it loses the skipped times.
         #expect(due("*/30 2 * * *", "Europe/Berlin", midnight, hours: 12) == [])
         #expect(
+            // The skipped 02:10 and 02:40 become one run at 03:00; 03:10 and 03:40 follow.
             due("10,40 2,3 * * *", "Europe/Berlin", midnight, hours: 2) == [
                 midnight + 3_600, midnight + 3_600 + 600, midnight + 3_600 + 2_400,
             ]
@@ -52,6 +56,7 @@ import Testing
     }
 
     @Test func `aligns intervals to 1970`() {
+        // 1,260 is the first multiple of 420 seconds after 1,000.
         #expect(due("@every 7m", "UTC", 1_000, hours: 1).first == 1_260)
     }
 }

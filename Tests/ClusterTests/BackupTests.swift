@@ -46,6 +46,7 @@ import Testing
         let token = try String(contentsOfFile: new.path("token"), encoding: .utf8)
             .trimmingCharacters(in: .newlines)
         let restores = "POST /v1/cluster/restores"
+        // Begin a restore by hand, and take its id from the response.
         let mark = try await new.ask(restores, at: "m1", String(pages[1]), token: token).text
         let id = try #require(mark.firstMatch(of: /[0-9a-f]{32}/)).output
         let largest = try #require(
@@ -63,6 +64,7 @@ import Testing
         // It has no n2, which ran most of the runs.
         let new = try await TestCluster(nodes: 1, masters: 2, store: stores[1], old: [])
         let restored = try await new.document(of: "cluster restore \(file)")
+        // Of the five jobs, `gone` was removed before the backup.
         #expect(restored["jobs"] as? Int == 4 && restored["tokens"] as? Int == 1)
         for (question, answer) in try await answers(of: new) {
             let isSame = kept[question] == answer
@@ -80,6 +82,7 @@ import Testing
         #expect(Set(all.map(\.instant)).count == all.count, "started twice: \(all)")
         let oldFence = try #require(before.map(\.fence).max())
         #expect(all.dropFirst(before.count).allSatisfy { $0.fence > oldFence })
+        // The last start in the old cluster came after the backup, and the first one before it.
         let why = try await new.output(of: "why tick --at \(before[before.count - 1].instant)")
         #expect(why.contains("the store was restored"), "\(why)")
         #expect(

@@ -27,6 +27,7 @@ import Testing
         )
         let added = try await cluster.rota("apply", "-f", cluster.path("job.yaml"), "--yes")
         try #require(added.code == 0, "\(added.err)")
+        // `weekdays: []` is a calendar without days, so it excludes nothing yet.
         await eventually("the first starts") { instants(cluster).count > 2 }
 
         let day = { (offset: Double) in
@@ -42,8 +43,10 @@ import Testing
         #expect(why.out.contains("freeze"), "\(why.out)\(why.err)")
         #expect(why.out.contains("calendar: excluded"), "\(why.out)")
 
+        // A calendar that a job uses cannot be removed; exit code 5 means a conflict.
         let refused = try await cluster.rota("calendar", "rm", "freeze", "--yes")
         #expect(refused.code == 5 && refused.err.contains("tick"), "\(refused.err)")
+        // Exit code 0 means that today is in the calendar.
         #expect(try await cluster.rota("calendar", "test", "freeze", String(day(0))).code == 0)
         let explained = try await cluster.rota("job", "explain", "tick")
         #expect(explained.out.contains("not on freeze"), "\(explained.out)\(explained.err)")
@@ -56,7 +59,7 @@ import Testing
         try await apply(cluster, calendar: "weekdays: []")
         let open = Date()
         await eventually("it starts again") { instants(cluster).contains { $0 > open } }
-        // What was out stays out, although this job makes up for all it misses.
+        // Excluded times are not caught up, although the job has `misfire: all(100)`.
         let between = instants(cluster).filter { $0 > closed && $0 < reopening }
         #expect(between == [], "started for what was not due")
         let starts = instants(cluster)

@@ -25,6 +25,8 @@ import Testing
         let first = try #require(
             await cluster.document(of: "job run first --wait")["id"] as? String
         )
+        // Exit code 6 means that the run failed. One shard of `parts` fails, and `none` lacks the
+        // result that gives its number of shards.
         for job in ["parts", "none"] {
             #expect(
                 try await cluster.rota("job", "run", job, "--wait", "--timeout", "60s").code == 6
@@ -78,6 +80,7 @@ import Testing
             "extract", "sync", "pay", "list", "vacuum", "invoice", "sign-off", "weather -p days=3",
         ] { try await rota("job run \(start)") }
         try await rota("run approve \(await runs("sign-off", "running")[0])")
+        // Each shard is a run; the example gives `resize` 3 shards and `vacuum` 8.
         for (job, count) in [
             "tidy": 1, "pay": 1, "resize": 3, "warm": 1, "vacuum": 8, "invoice": 1, "release": 1,
         ] { _ = try await runs(job, "succeeded", count) }
@@ -92,6 +95,7 @@ import Testing
         #expect(try await rota("job graph load -o dot").contains(#""rates" -> "report""#))
         #expect(try await rota("run logs \(runs("weather")[0])").contains("Kyoto for 3"))
         try await rota(
+            // January 1, 2024 is a Monday, for which the schedule sets `days` to 7.
             "job backfill weather --from 2024-01-01T00:00:00Z --to 2024-01-01T23:00:00Z --yes"
         )
         #expect(

@@ -74,6 +74,7 @@ struct `A node that speaks other protocols` {
                     "code"
                 ] == 0
             )
+            // The code 1000 means a malformed request, and 1020 below an unknown task type.
             #expect(try await json(cluster, "POST \(base)/createTask", "{")["code"] == 1000)
             // In xcron's codes, 1001 is an invalid time, 1002 a past one, and 1004 any other error.
             for (format, code) in [("123", 1001), ("61 * * * *", 1001), ("1581823751", 1002)] {
@@ -83,8 +84,10 @@ struct `A node that speaks other protocols` {
             #expect(try await json(cluster, "GET \(base)/queryTask?task_id=\(id)")["code"] == 1004)
             for _ in 0..<3 { #expect(try await create("1893456000")["code"] == 0) }
             let names = try await cluster.items(of: "job list").compactMap { $0["name"] as? String }
+            // One-off tasks with the same URL and four-week period share a job. These three have
+            // one, and the other remains from the first task.
             #expect(names.count == 2 && names.allSatisfy { $0.hasPrefix("xcron/once-") })
-            // As a task of release 0.2.0 is kept: a job of its own.
+            // A cron task is stored as a job of its own, as the tasks of release 0.2.0 were.
             let old = try #require(await create("0 0 29 2 *").text(at: "data.task_id"))
             try await cluster.output(of: "job show xcron/\(old)")
             for (call, code) in [("query", 0), ("delete", 0), ("query", 1004)] {
@@ -117,6 +120,7 @@ struct `A node that speaks other protocols` {
             let (document, back) = (
                 try JSON.parse(Array(sent.utf8)), try await json(cluster, "GET \(jobs)/tidy")
             )
+            // Every field that was sent comes back unchanged; the response may have more.
             #expect(back.with(document.object ?? [:]) == back)
             try await cluster.output(of: "job set tidy schedule=@daily kill_grace=3s")
             #expect(
@@ -154,6 +158,7 @@ struct `A node that speaks other protocols` {
         try await with("ping") { cluster, key in
             #expect(try await cluster.ask("GET /ping/\(key)/backup") == (404, "not found"))
             #expect(try await cluster.ask("GET /ping/\(key)/backup?create=1") == (201, "Created"))
+            // A trailing number is an exit code, which is valid up to 255.
             #expect(try await cluster.ask("POST /ping/\(key)/backup/3", "disk full") == (200, "OK"))
             #expect(
                 try await cluster.ask("GET /ping/\(key)/backup/256") == (400, "invalid url format")
@@ -215,6 +220,7 @@ struct `A node that speaks other protocols` {
             let base = "POST /compat/xxl-job/\(key)"
             let executor = Listener()
             let server = try executor.serve { path in
+                // 17 MiB is too large a response, so the node cannot copy the log.
                 if path == "/log" {
                     return HTTPResponse(
                         status: 200,
@@ -235,6 +241,7 @@ struct `A node that speaks other protocols` {
             )
             try await cluster.ask("\(base)/jobinfo/trigger", "id=7")
             try await requireEventually { !executor.bodies("/log").isEmpty }
+            // The trigger's empty parameter replaces the job's own.
             #expect(executor.bodies("/run").map { $0["executorParams"] } == [""])
             #expect(
                 executor.receivedRequests.withLock { $0.allSatisfy { $0.token == "open-sesame" } }
@@ -266,6 +273,7 @@ struct `A node that speaks other protocols` {
             let (executor, base) = (Listener(), "POST /compat/xxl-job/\(key)")
             let server = try executor.serve()
             defer { server.stop() }
+            // The first request has no token; XXL-JOB reports any error as the code 500.
             let registry =
                 #"{"registryKey": "Shop", "registryValue": "http://127.0.0.1:\#(server.port)/"}"#
             #expect(
@@ -284,6 +292,7 @@ struct `A node that speaks other protocols` {
                     "code"
                 ] == 200
             )
+            // In Quartz, weekday 2 is Monday. A new job is stopped, which is `triggerStatus` 0.
             let row = try await json(cluster, "\(base)/jobinfo/pageList", "offset=0")["data"]?
                 .items("data").first
             #expect(

@@ -40,10 +40,12 @@ import Testing
         }
         _ = try await next("start")
         let all = steps()
+        // Each start must come at least the cooldown of 2 s after the line before it.
         let gaps = try zip(all, all.dropFirst()).filter { $1[0] == "start" }.map { last, start in
             try #require(Double(start[2])) - #require(Double(last[2]))
         }
         #expect(gaps.count >= 2 && gaps.allSatisfy { $0 >= 2 }, "\(gaps)")
+        // The job whose last day has passed has never run.
         #expect(try await cluster.states(of: "over") == [])
     }
 }

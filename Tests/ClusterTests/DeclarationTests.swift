@@ -32,8 +32,11 @@ struct `Processes of one app at two nodes` {
         try await declare("mail", build: 1, at: "n2")
         await cluster.crash("n2")
         try await cluster.start("n2")
+        // The restarted node gets a declaration without jobs, which must drop none.
         try await declare(build: 1, at: "n2")
         #expect(try await paused() == [])
+        // This replaces the set that has "close", so "sweep" is dropped, which pauses it. The set
+        // with "mail" belongs to another kind of process, and stays.
         try await declare("close", build: 2, at: "n2")
         #expect(try await paused() == ["sweep"])
     }

@@ -80,6 +80,7 @@ import Testing
 
     @Test func `for a message that the log has forgotten meanwhile`() async throws {
         let cluster = try await TestCluster(nodes: 1)
+        // This puts an entry in the outbox for a message that does not exist.
         let store = try Connection(path: cluster.path("store.db"))
         try store.execute(
             """

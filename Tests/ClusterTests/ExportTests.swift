@@ -41,6 +41,7 @@ import Testing
         // The jobs are older than these defaults, and must not get them elsewhere.
         try await old.output(of: "tenant set shop description=Shop timeout=5m jobs=50")
         let export = try await old.output(of: "export --tenant shop")
+        // `hunter2` is in the secret's value and in the channel's URL, which are both encrypted.
         #expect(!export.contains("hunter2") && export.contains("reason: moving"))
         let items = try await old.items(of: "export --tenant shop")
         let kinds = items.map { $0["kind"] as? String }

@@ -14,6 +14,7 @@ import Testing
         )
         try await cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
         try await cluster.output(of: "job run call --wait")
+        // The first run has used up the rate, so these starts wait although nothing runs.
         for _ in 1...2 { try await cluster.output(of: "job run call") }
         for line in ["run list --state waiting -o json", "why call"] {
             let answer = try await cluster.output(of: line)
@@ -40,6 +41,7 @@ import Testing
             try await cluster.output(of: "apply --yes -f -", input: jobs)
         }
         try await apply(syncAt: 7, payJitter: "30m")
+        // This edit changes `sync`'s schedule and `pay`'s jitter before the backfills.
         try await apply(syncAt: 6, payJitter: "1s")
         for job in ["sync", "pay"] {
             let line = "job backfill \(job) --from 2019-06-01 --to 2022-06-01 --yes --wait"

@@ -8,6 +8,7 @@ struct `Hosts that are set up by init and join` {
         let hosts = try await TestHosts()
         try await hosts.join("b", as: "master")
         try await hosts.join("c")
+        // Only masters get the key of the certificate authority.
         try await hosts.must("test -e ../b/etc/authority.key && test ! -e ../c/etc/authority.key")
         try await hosts.must("rota job add count --shell 'seq 20000' && rota job run count --wait")
         try await hosts.must("cmp <(rota run logs count -f) <(seq 20000)")
@@ -15,6 +16,7 @@ struct `Hosts that are set up by init and join` {
             try await hosts.type("rota doctor -o jsonl").out.contains(#""member":"c""#)
         }
         try await hosts.must("rota doctor")
+        // Plain HTTP is refused.
         #expect(
             try await hosts.type("curl -m 9 http://127.0.0.1:\(hosts.port(of: "a"))/healthz").code
                 != 0
@@ -49,6 +51,7 @@ struct `Hosts that are set up by init and join` {
         let line = try await hosts.must("rota cluster invite") + " " + hosts.place("b")
         let misled = line.replacing(":\(hosts.port(of: "a"))/", with: ":\(other.port(of: "a"))/")
         let store = "sqlite://\(other.folder)/a/data/store.db"
+        // Each row has a command that must fail on b, and a part of its error message.
         let refusals = [
             misled: "does not belong to the cluster that issued the invitation",
             line.replacing("node", with: "master"): "is for another cluster",
@@ -88,7 +91,8 @@ struct `Hosts that are set up by init and join` {
         try await hosts.start("node", on: "a")
         try await hosts.must("rota job add hello --shell 'echo hi' && rota job run hello --wait")
         let port = hosts.port(of: "a")
-        // Five certificates each: by then the first ones have run out.
+        // Send requests until master and node have together installed ten certificates, by when
+        // the first ones have expired. Each round makes ten requests to each of the two ports.
         let requests = try await hosts.must(
             """
             for round in $(seq 2000); do
@@ -111,6 +115,7 @@ struct `Hosts that are set up by init and join` {
         let stale = try await hosts.must("rota cluster invite")
         try await hosts.must("rota job add long --shell 'echo up; sleep 300' && rota job run long")
         try await requireEventually { try await hosts.type("rota run logs long").out == "up" }
+        // Exit code 5 is a conflict, since b is still running, and 3 means not found.
         #expect(try await hosts.type("rota node rm b --yes").code == 5)
         #expect(try await hosts.type("rota node rm nobody --yes").code == 3)
         try await hosts.stop("node", on: "b", by: SIGKILL)
@@ -136,6 +141,7 @@ struct `Hosts that are set up by init and join` {
 
         let back = try await hosts.type("timeout 20 rota-node --config etc/node.conf", on: "b")
         #expect(back.code == 1 && back.err.contains("b was removed"))
+        // An invitation from before the removal no longer works, but a new one does.
         #expect(try await hosts.type("\(stale) \(hosts.place("b"))", on: "b").code == 1)
         try await hosts.join("b")
         try await hosts.must("rota job add again --shell true && rota job run again --wait")

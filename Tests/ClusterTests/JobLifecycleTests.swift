@@ -69,7 +69,7 @@ import Testing
         #expect(try await cluster.rota("job", "resume", "tick").code == 0)
         await eventually("it runs again") { cluster.read("starts").count > before.count }
         #expect(try await cluster.rota("job", "rm", "tick", "--yes").code == 0)
-        #expect(try await cluster.rota("job", "show", "tick").code == 3)
+        #expect(try await cluster.rota("job", "show", "tick").code == 3)  // Not found.
     }
 
     @Test(.tags(.integration))
@@ -149,7 +149,7 @@ import Testing
         let before = cluster.read("starts").count
         // Each run writes two characters, so this waits for four more runs.
         await eventually("it goes on without masters") { cluster.read("starts").count > before + 6 }
-        #expect(try await cluster.rota("job", "list").code == 8)
+        #expect(try await cluster.rota("job", "list").code == 8)  // No master is reachable.
     }
 
     @Test(.tags(.integration))
@@ -161,6 +161,7 @@ import Testing
                 == 0
         )
         let list = try await cluster.rota("export").out
+        // The exit codes are 1 for failed, 2 for usage, 3 for not found and 5 for conflict.
         let wrong: [(arguments: [String], code: Int32, says: String)] = [
             (["job", "add", "bad", "--schedule", "61 * * * *", "--shell", "true"], 1, "61"),
             (
@@ -190,6 +191,7 @@ import Testing
         let crontab = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "examples/crontab").path
+        // Of the file's 22 entries, `@reboot` and two with invalid times cannot be imported.
         let plan = try await cluster.rota("job", "import", "crontab", crontab, "--plan")
         #expect(plan.code == 1)
         #expect(plan.out.contains("@reboot"))

@@ -11,10 +11,12 @@ import Testing
             return status.code == 0 && status.out.contains("4 alive")
         }
         #expect(await cluster.stop("n3") == 0)
+        // Exit code 3 is "not found": key 2 does not exist yet.
         let early = try await cluster.rota("cluster", "key", "use", "2")
         #expect(early.code == 3, "\(early.err)")
         let added = try await cluster.rota("cluster", "key", "add")
         #expect(added.code == 0 && added.err.contains("Every member has it"), "\(added.err)")
+        // Exit code 5 is "conflict": key 1 is still in use.
         let inUse = try await cluster.rota("cluster", "key", "rm", "1", "--yes")
         #expect(inUse.code == 5, "\(inUse.err)")
         let used = try await cluster.rota("cluster", "key", "use", "2")
@@ -25,19 +27,20 @@ import Testing
         let listed = try await cluster.rota("cluster", "key", "list", "-o", "json")
         #expect(listed.code == 0)
 
-        // It knows key 1 alone, by its own folder and by the operator's file.
+        // n3 was down throughout, so its data folder and the operator's file have only key 1.
         try await cluster.start("n3")
         try await eventually("all are well again, under key 2") {
             let status = try await cluster.rota("cluster", "status")
             return status.code == 0 && status.out.contains("4 alive")
                 && status.out.contains("key 2")
         }
-        // Members also call one another by it.
+        // Running a job shows that calls between members work under the new key too.
         let job = try await cluster.rota("job", "add", "hello", "--shell", "echo out loud")
         #expect(job.code == 0, "\(job.err)")
         let ran = try await cluster.rota("job", "run", "hello", "--wait")
         #expect(ran.code == 0, "\(ran.err)")
         let keys = cluster.read("n3/keys")
+        // The last line is `key NUMBER SECRET …`. The secret must be in no log or listing.
         let secret = try #require(keys.split(separator: "\n").last?.split(separator: " ")[2])
         for name in ["m1", "n1", "n2", "n3"] {
             #expect(try !cluster.log(of: name).contains(secret))

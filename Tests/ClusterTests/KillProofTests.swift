@@ -18,6 +18,7 @@ struct `A kill of a run whose node and runner are dead` {
         let id = try #require(run["id"] as? String)
         let node = try #require(run["node"] as? String)
         let stat = "/proc/\(cluster.read("pid").dropLast())/stat"
+        // A zombie (state Z) counts as ended.
         func isAlive() -> Bool {
             (try? String(contentsOfFile: stat, encoding: .utf8))?.contains(") Z ") == false
         }
@@ -32,7 +33,7 @@ struct `A kill of a run whose node and runner are dead` {
         }
         let unproven = try await cluster.rota("kill", id, "--wait", "--yes")
         #expect(isAlive())
-        #expect(unproven.code == 10)
+        #expect(unproven.code == 10)  // The exit code for an unconfirmed end.
         #expect(unproven.err.contains("Node \(node) has not confirmed"))
 
         try await cluster.start(node)

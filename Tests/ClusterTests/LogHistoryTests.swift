@@ -19,6 +19,7 @@ import Testing
 
         let found = try await cluster.output(of: "run search row")
         #expect(found.matches(of: /load · (\w+)/).map(\.1) == ["failed", "succeeded"])
+        // Three matching lines are shown for each run.
         #expect(found.contains("  row3\n  and "))
         #expect(try await cluster.items(of: "run search disk").isEmpty)
         #expect(try await cluster.items(of: "run search disk -i --job load").count == 1)
@@ -26,6 +27,7 @@ import Testing
             try await cluster.rota("run", "search", "row", "-n", "1").err.contains("raise --limit")
         )
 
+        // Lines that differ only in numbers or times count as equal, so only one line is new.
         let diff = try await cluster.output(of: "run diff load")
         #expect(diff.contains("rows: 5 → 7") && diff.hasSuffix("\n\n+ Disk full\n"))
         #expect(try await cluster.document(of: "run diff load")["lines_complete"] as? Bool == true)
@@ -38,6 +40,7 @@ import Testing
         }
         #expect(try await cluster.output(of: "status").contains("\n      Disk full\n"))
 
+        // A diff has the last 50 and the first 10 new lines, from 256 KiB at each end of the log.
         try await run("seq -f wrong%g 40000; exit 3")
         let long = try await cluster.document(of: "run diff load")
         let lines = (long["lines"] as? [[String: Any]])?.map { $0["l"] as? String }
@@ -46,11 +49,13 @@ import Testing
         #expect(first == (1...10).map { "wrong\($0)" })
         #expect(long["lines_complete"] as? Bool == false)
 
+        // A failed run's last non-empty line is compared exactly, so row503 is new and row8 not.
         try await run("echo row8; echo row503; echo; exit 3")
         #expect(try await cluster.output(of: "run diff load").hasSuffix("\n\n+ row503\n"))
         let why = try await cluster.output(of: "why load")
         #expect(why.contains("log ends  row503\n") && why.contains(/new line +row503/))
 
+        // This exceeds the log's limit of 1 MiB, so its middle is dropped.
         try await run("seq -f row%g 400000")
         let cut = try await cluster.rota("run", "search", "row200000")
         #expect(cut.err.contains("1 log could be searched only in part"))
@@ -94,6 +99,7 @@ import Testing
         let cluster = try await TestCluster(nodes: 1)
         try await cluster.output(
             of: "apply -f -",
+            // The task prints its timer's key and fails if that contains "bad".
             input: "name: due\nspec: {timers: {}, shell: '! echo $ROTA_TIMER | grep bad'}"
         )
         var runs: [String] = []

@@ -64,6 +64,7 @@ import Testing
         let answer = try await Self.get("\(run)/log", cluster)
         let printed = (1...400_000).reduce(0) { $0 + "\($1)\n".utf8.count }
         let text = Array(answer.text.utf8)
+        // The header reads "COUNT bytes from OFFSET".
         let words = try #require(answer.header("Rota-Log-Missing")).split(separator: " ")
         #expect(words.first.flatMap { Int($0) } == printed - text.count, "\(words)")
         // The gap is where the numbers jump.
@@ -80,7 +81,8 @@ import Testing
         #expect(whole.status == 200 && whole.header("Accept-Ranges") == "bytes")
         #expect(whole.header("Rota-Log-Node") == "n1")
         #expect(whole.header("Rota-Log-Complete") == "false")
-        // Which of two pipes is read first is not for the task to say.
+        // Standard output and standard error may be read in either order, so the ranges are
+        // compared with the whole log.
         let text = Array(whole.text.utf8)
         let last = whole.text.split(separator: "\n").last.map { $0 + "\n" }
         let part = try await Self.get("\(run)/log", range: "bytes=3-8", cluster)
@@ -91,10 +93,12 @@ import Testing
         let beyond = try await Self.get("\(run)/log", range: "bytes=99999-", cluster)
         #expect(beyond.status == 416)
         #expect(beyond.header("Content-Range")?.hasPrefix("bytes */") == true)
+        // Unlike a range, an offset within a line returns the whole line.
         #expect(try await Self.get("\(run)/log?offset=-5", cluster).text == last.map(String.init))
         #expect(try await Self.get("\(run)/log?stream=err", cluster).text == "second\n")
         #expect(try await Self.get("\(run)/log?stream=all", cluster).status == 400)
         let hits = try await Self.get("\(run)/log:search?q=s&limit=2", cluster).text
+        // All four lines contain an "s", and the count includes those beyond the limit.
         #expect(hits.contains("\"count\":4"), "\(hits)")
         #expect(try await Self.get("\(run)/log:search", cluster).status == 400)
     }
@@ -159,6 +163,7 @@ import Testing
             let followed = try await cluster.rota("run", "logs", run, "-f", "--url", url)
             #expect(followed.code == 0 && followed.out == "first\nlast\n", "\(followed)")
         }
+        // Changing the first character gives the id of a run that does not exist.
         let stranger = try await cluster.rota(
             "run",
             "logs",

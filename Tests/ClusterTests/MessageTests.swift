@@ -7,7 +7,7 @@ import Testing
     @Test(.tags(.integration))
     func `report a failure and the recovery, and reveal no secrets`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        // Any server will do that answers 200.
+        // Any server that answers 200 will do. `hunter2` stands for a secret in a URL.
         let server = try #require(cluster.members["m1"]?.http)
         try cluster.write(
             """
@@ -23,6 +23,7 @@ import Testing
         _ = try await cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
         _ = try await cluster.output(of: "job run greet --wait")
         _ = try await cluster.output(of: "channel add chat --type slack --url \(server)/hunter2")
+        // Two failures must cause only one alert. Exit code 6 means that the run failed.
         for _ in 1...2 {
             #expect(try await cluster.rota("job", "run", "backup", "--wait").code == 6)
         }

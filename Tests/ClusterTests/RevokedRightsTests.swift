@@ -54,6 +54,7 @@ import Testing
             try await cluster.ask("GET /v1/node", token: revoked.text).status == 401
         }
         try await cluster.output(of: "job run close")
+        // The revoked worker's connection is cut, so its poll throws and yields `nil`.
         #expect(await open.value == nil)
         #expect(await poll(as: "b", other.text)?.contains("close") == true)
         await eventually("both logs are cut") { ends.values.allSatisfy(\.isOpen) }

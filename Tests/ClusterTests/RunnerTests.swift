@@ -11,6 +11,7 @@ import Testing
     @Test(.tags(.integration))
     func `continue, and every exit code is recorded once it restarts`() async throws {
         let cluster = try await TestCluster(nodes: 1, term: "10s", nodeOptions: ["--slots", "400"])
+        // Each task waits for the file `gate`, and exits with a code that depends on its fence.
         let (starts, gate) = (cluster.path("starts"), cluster.path("gate"))
         let command = """
             echo "$ROTA_RUN_ID" >> \(starts)
@@ -41,6 +42,7 @@ import Testing
         #expect(Set(lines(starts)).count == Self.tasks)
         #expect(lines(starts).count == Self.tasks)
         let others = try await Self.runs(of: "short", in: cluster)
+        // A run that was claimed but not begun when its node died is returned, and has no code.
         let bad = others.filter { $0.code != 3 && $0.state != "returned" }
         #expect(bad.isEmpty)
         let unstarted = others.count { $0.state == "returned" }
@@ -115,12 +117,13 @@ import Testing
 
     // MARK: Reading
 
-    /// The processes of a session that have not ended, reaped or not.
+    /// The processes of a session that are still running; zombies do not count.
     private static func living(inSession leader: Int32) throws -> [String] {
         let folders = try FileManager.default.contentsOfDirectory(atPath: "/proc")
         return folders.filter { folder in
             let text = try? String(contentsOfFile: "/proc/\(folder)/stat", encoding: .utf8)
             let fields = text?.split(separator: ")").last?.split(separator: " ") ?? []
+            // After the name come the state, the parent, the process group and the session.
             return fields.count > 3 && fields[3] == "\(leader)" && fields[0] != "Z"
         }
     }

@@ -14,6 +14,7 @@ import Testing
 
         let edited = exported.replacing("} free", with: "} left")
         let plan = try await cluster.output(of: "apply --yes -f -", input: edited)
+        // The plan shows the edited line 10, but not the whole script.
         #expect(plan.contains("shell.script:10: + ") && !plan.contains("import shutil"))
         try await cluster.output(of: "job rollback disk-report 1")
         #expect(try await cluster.output(of: "export") == exported)

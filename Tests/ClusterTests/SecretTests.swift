@@ -41,6 +41,7 @@ import Testing
         try await cluster.output(of: "secret set db --tenant shop", input: "hunter2\n")
         #expect(try await output(in: "shop", cluster).hasPrefix("***\n" + checksum(of: "hunter2")))
         let other = try await cluster.rota("job", "run", "load", "--wait", "--tenant", "bank")
+        // The bank's secret of that name has no value; exit code 6 means that the run failed.
         #expect(other.code == 6 && other.err.contains("rota secret set db"), "\(other.err)")
 
         try await cluster.output(of: "secret set db --tenant shop", input: "hunter3")
@@ -53,6 +54,7 @@ import Testing
         }
         #expect(try await output(in: "shop", cluster).hasPrefix("***\n" + checksum(of: "hunter3")))
         let after = try await cluster.document(of: "secret show db --tenant shop")["status"]
+        // Encrypting the value with the new key does not count as a change of the secret.
         #expect(try #require(after as? [String: String]) == before as? [String: String])
     }
 
@@ -86,8 +88,9 @@ import Testing
             #expect(try await !cluster.output(of: line + " -o json").contains(value))
         }
         #expect(try files(with: value, in: cluster) == [])
-        // As a node says it to its runner.
+        // A node sends secrets to its runner in base64.
         #expect(try files(with: Data(value.utf8).base64EncodedString(), in: cluster) == [])
+        // The reference is found, which shows that the search works.
         #expect(try files(with: "secret:db", in: cluster).contains("n1/runs.journal"))
         let commands = try FileManager.default.contentsOfDirectory(atPath: "/proc")
             .compactMap { try? String(contentsOfFile: "/proc/\($0)/cmdline", encoding: .utf8) }

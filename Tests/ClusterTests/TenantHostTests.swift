@@ -127,6 +127,7 @@ import Testing
             in: "shop",
             to: cluster
         )
+        // The runner survives the node's crash, and must be replaced for the rule to apply.
         let former = try #require(cluster.runner(of: "n1"))
         try write("limit files 77", for: "n1")
         await cluster.crash("n1")
@@ -143,7 +144,7 @@ import Testing
         // Any server will do that answers 200.
         let url = try #require(cluster.members["m1"]?.http) + "/healthz"
         for tenant in ["shop", "bank", "lab"] {
-            // Nobody serves the last, whose alerts must say so all the same.
+            // No node serves `lab`, but its messages must still be sent; its URL needs no file.
             let place =
                 tenant == "lab" ? url : "file:" + (try folder.write(url, to: "\(tenant)/url"))
             let channel =

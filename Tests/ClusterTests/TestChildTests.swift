@@ -14,6 +14,7 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: folder) }
         // None ends before all have started, and each starts when the one before is waited for.
         let count = ProcessInfo.processInfo.activeProcessorCount * 2 + 1
+        // Each child creates a file, and waits until the files of all children exist.
         let words = shell("touch $$; until [ $(ls | wc -l) = \(count) ]; do sleep 0.05; done")
         let codes = try await withThrowingTaskGroup(of: Int32.self) { group in
             for number in 1...count {

@@ -138,6 +138,7 @@ final class TestCluster: Sendable {
         let member = try #require(members[name])
         let other = state.withLock { $0.old.contains(name) } ? Self.otherBuild : nil
         let program = (other ?? binaries).appending(path: member.arguments[0]).path
+        // The shell appends the program's output to the log, whose path it gets as `$0`.
         let logging = ["/bin/sh", "-c", #"exec "$@" >>"$0" 2>&1"#, path("\(name).log")]
         let process = try await TestChild.start(logging + [program] + member.arguments.dropFirst())
         state.withLock { $0.members[name]?.process = process }
@@ -175,6 +176,7 @@ final class TestCluster: Sendable {
         // What its tasks have started does not end with it.
         try? Data("1".utf8).write(to: URL(filePath: "\(cgroup)/cgroup.kill"))
         let deadline = Date(timeIntervalSinceNow: 5)
+        // A cgroup can be removed only once its processes and its runs' cgroups are gone.
         while unsafe rmdir(cgroup) != 0, errno != ENOENT, Date() < deadline {
             for run in (try? FileManager.default.contentsOfDirectory(atPath: cgroup)) ?? [] {
                 unsafe rmdir("\(cgroup)/\(run)")
@@ -205,6 +207,7 @@ final class TestCluster: Sendable {
         case .sqlite: try write(storeURL, to: "store.url")
         case .postgres, .etcd:
             let owner = "\(ProcessInfo.processInfo.processIdentifier)"
+            // At the first start, `--while` makes the server end with this process.
             let words = members.isEmpty ? ["--while", owner] : []
             try write(await callStore(["start", path("store")] + words), to: "store.url")
         }

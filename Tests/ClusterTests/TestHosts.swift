@@ -52,6 +52,7 @@ final class TestHosts: Sendable {
         )
         members.withLock { $0["\(host) \(role)"] = member }
         let url = "https://127.0.0.1:\(port(of: host) + (role == "master" ? 0 : 1))/readyz"
+        // If curl fails, `! cat` prints the member's log and keeps the exit status nonzero.
         let asked = try await type(
             "curl -fsS --retry 40 --retry-delay 1 --retry-all-errors "
                 + "--cacert etc/authority.pem \(url) || ! cat \(role).log",

@@ -5,7 +5,10 @@ import TestSupport
 import Testing
 
 @Suite struct TestnetTests {
-    /// Between fork and exec a member cannot be told by its command line; here that takes a while.
+    /// Launches a member that blocks on a pipe, once with its pid file and once with that removed.
+    ///
+    /// Between fork and exec a member cannot be recognized by its command line. The script replaces
+    /// `setsid` to make that interval 0.3 seconds long.
     private static let script = """
         . "$1/testnet/common.sh"
         mkdir -p "$dir/m1"

@@ -65,7 +65,9 @@ import Testing
         return try #require(found)
     }
 
-    /// Kills `node`, and holds the others up: they might see it go before the job is due again.
+    /// Kills `node`, and suspends the other nodes until a scheduled time of `job` is overdue.
+    ///
+    /// Otherwise they might notice the crash first, and start the next run on time.
     private func crash(
         _ node: String,
         until job: String,
@@ -158,6 +160,7 @@ import Testing
         #expect(before.verdict == "before-the-job")
         let plan = try await cluster.run("rota", words + ["--plan"])
         #expect(plan.out.contains("6 due in"), "\(plan.out)\(plan.err)")
+        // Exit code 9 means that the command needs `--yes`.
         #expect(try await cluster.run("rota", words).code == 9)
         let done = try await cluster.run("rota", words + ["--yes"])
         #expect(done.code == 0, "\(done.err)")
@@ -199,10 +202,11 @@ import Testing
 
     @Test(.tags(.integration))
     func `are given to every scheduled time during which all nodes were suspended`() async throws {
-        // One claim takes all that a job is owed: a node that takes it over halfway counts anew.
+        // These limits let one claim cover all the missed times of a job. A node that took over
+        // halfway would start counting toward `all(5)` again.
         let options = ["--catch-up-rate", "1000", "--slots", "256"]
         let cluster = try await TestCluster(nodes: 3, nodeOptions: options)
-        // Not so often in a long sleep that asking takes longer than sleeping.
+        // A long sleep uses a longer period, or querying the verdicts would outlast the sleep.
         let period = Self.sleep > 60 ? 5 : 1
         let policies: [(job: String, words: [String])] = [
             ("latest", ["--misfire", "latest"]), ("skip", ["--misfire", "skip"]),
@@ -228,7 +232,7 @@ import Testing
         }
         let awake = Date()
         for name in cluster.nodes { try await cluster.start(name) }
-        // Those right before the end are on time still, or late by a little.
+        // The last six seconds are left out, since those times may still run on schedule.
         let instants = Self.instants(from: asleep, to: awake.addingTimeInterval(-6), each: period)
         for (job, _) in policies {
             let answers = try await verdicts(of: job, instants, in: cluster)
@@ -238,7 +242,7 @@ import Testing
             switch job {
             case "all": #expect(counts == ["late": instants.count])
             case "five":
-                // Some may have gone to instants from right before.
+                // Some of the five catch-up runs may be for times just before `asleep`.
                 #expect((1...5).contains(counts["late"] ?? 0))
                 #expect(counts["missed"] == instants.count - (counts["late"] ?? 0))
             default: #expect(counts == ["missed": instants.count])

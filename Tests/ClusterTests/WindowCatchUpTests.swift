@@ -21,6 +21,7 @@ import Testing
         let due = (0..<3).map { first.addingTimeInterval(Double($0)).ISO8601Format() }
         try await cluster.output(of: "window add tick --from \(due[0]) --for 3s --catch-up")
         await cluster.crash("m1")
+        // How often `note` has run for each suppressed time; `dropLast` removes the final "Z".
         func counts() -> [Int] { due.map { cluster.read("ran").ranges(of: $0.dropLast()).count } }
         await eventually("all have run") { !counts().contains(0) }
 

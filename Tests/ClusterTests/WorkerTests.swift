@@ -33,6 +33,7 @@ import Testing
         for key in ["a/1", "paid"] {
             #expect(try await timers.set(key, in: .seconds(3_600), payload: 1))
         }
+        // `set` returns false for an existing key, and `cancel` for a timer that has started.
         #expect(try await timers.set("a/1", in: .zero, payload: 2) == false)
         #expect(try await timers.cancel("paid"))
         #expect(try await timers.set("a/1", at: Date(), payload: 3, replacing: true))
@@ -87,7 +88,7 @@ import Testing
         await eventually("it has begun again") { starts.withLock(\.self) == 2 }
         let newest = try await cluster.items(of: "run list --job long").first
         let owner = try #require(newest?["node"] as? String)
-        await cluster.crash(owner)
+        await cluster.crash(owner)  // The run must continue in its worker.
         try await cluster.start(owner)
         let host = ProcessInfo.processInfo.hostName
         try await eventually("it is known") {
@@ -111,6 +112,7 @@ import Testing
         try await eventually("its log") {
             try await cluster.output(of: "run logs close").contains("closing November")
         }
+        // Exit code 6 means that the run failed. `.never` overrides the three retries.
         #expect(try await cluster.rota("job", "run", "never", "--wait").code == 6)
         #expect(try await cluster.states(of: "never") == ["failed"])
     }
@@ -186,6 +188,7 @@ import Testing
                 .status
         }
         try await eventually("the token is known") { try await poll("billing") == 200 }
+        // These are another app, an invalid name, and a master, which serves no workers.
         #expect(try await poll("shop") == 403)
         #expect(try await poll("a b") == 422)
         #expect(try await poll("billing", at: "m1") == 404)

@@ -92,6 +92,7 @@ let garden = CommandTable(
         let found = try invocation("water", "x", "-l1", "-s", "a", "--skip=b,c", "--skip=")
         #expect(found.texts("skip") == ["a", "b,c", ""])
         #expect(throws: UsageError.self) { try garden.parse(["water", "x", "-l1", "--litres=1"]) }
+        // A global option may be repeated, as after an alias that sets it; the last value wins.
         #expect(try invocation("-o", "json", "water", "x", "-o", "table").text("output") == "table")
         #expect(try invocation("water", "x", "-ff", "--force").flag("force"))
     }

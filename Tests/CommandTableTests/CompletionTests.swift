@@ -2,6 +2,7 @@ import CommandTable
 import TestSupport
 import Testing
 
+/// Completes the commands of `garden`, a sample program; the last word is the one being typed.
 @Suite struct CompletionTests {
     private func words(_ typed: String...) -> [String] {
         let completion = garden.complete(typed) { kind in
@@ -38,6 +39,7 @@ import Testing
         #expect(words("bed", "list", "--sort", "=") == ["name", "age"])
         #expect(words("bed", "list", "--sort", "=", "a") == ["age"])
         #expect(words("-qo", "j") == ["json"])
+        // These are the choices for the argument SIZE of `bed list`.
         #expect(words("-o", "json", "bed", "list", "") == ["s", "l"])
     }
 

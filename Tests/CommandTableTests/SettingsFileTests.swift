@@ -15,6 +15,7 @@ import Testing
             version: "1",
             summary: "Tries",
             commands: [
+                // The details contain characters that are special in a manual page's source (roff).
                 Command("", "Runs", details: ".so 'x' \\n ~", options: options),
                 Command("join", "Joins"),
             ]
@@ -34,6 +35,8 @@ import Testing
     }
 
     @Test func `names every wrong line, and shows no password`() throws {
+        // The faults: an unknown name, a bad number, a repeated setting, a URL without `store =`,
+        // a missing value, and an unclosed quote.
         let text =
             "slot = 4\nslots = many\n\nslots = 3\nstore postgres://a:secret@b?c=d\ntag = # "
             + "x\nstore = \"a\n"
@@ -48,6 +51,7 @@ import Testing
             throw CancellationError()
         }
         let all = given.completed(by: &file)
+        // The flag `--store` also overrides the file's `store-file`.
         #expect(all.text("store") == "s" && all.text("store-file") == nil)
         #expect(all.number("slots") == 5 && all.texts("tag") == ["a=1", "b"])
         #expect(file.location(of: "--tag is \"b\". Write KEY=VALUE") == "t.conf:4")

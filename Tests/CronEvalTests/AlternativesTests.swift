@@ -18,6 +18,7 @@ import Vocabulary
         #expect(fires.dropLast().map(list.next) == Array(fires.dropFirst()))
         #expect(fires.dropFirst().map(list.previous) == Array(fires.dropLast()))
         #expect(list.count(in: fires[0]..<fires[6]) == 6)
+        // 0 is the cron expression, and 1 is `@every 15m`.
         #expect(fires.map(list.alternative) == [0, 1, 0, 1, 0, 1, 0])
     }
 }

@@ -69,6 +69,7 @@ import Vocabulary
             try fireTimes(autumn, "2024-11-03T01:00:00Z", "2024-11-03T09:00:00Z")
                 == ["2024-11-03T01:00:00Z", "2024-11-03T08:00:00Z"]
         )
+        // Four hours of real time, since clocks go forward at 02:00.
         let spring = try schedule(
             "0 * * * *",
             zone: "America/New_York",
@@ -128,7 +129,7 @@ import Vocabulary
     }
 
     @Test func `a blackout blocks what is due in it, with or without jitter`() throws {
-        // Due at 02:00 and 06:00, and 16.445 s later.
+        // The jitter is 16.445 s. The time before jitter counts, so only 05:00 is blocked.
         let jittered = try schedule(
             "0 2,5,6 * * *",
             zone: "UTC",
@@ -143,6 +144,7 @@ import Vocabulary
     }
 
     @Test func `included days block no times`() throws {
+        // Periods block only in an `except` calendar, so this one has no effect.
         let only = try DayCalendar(
             weekdays: 0b111_1111,
             periods: [CalendarPeriod(parsing: "2026-01-01T00:00..2027-01-01T00:00")]

@@ -72,6 +72,7 @@ import Vocabulary
             included: [CalendarDays(parsing: "2026-02-14")],
             excluded: [CalendarDays(parsing: "2026-02-12..2026-02-17")]
         )
+        // The 14th is a Saturday that is included, and the other days are Tuesday to Thursday.
         let days = try (10...19).filter { try calendar.days.contains(date("2026-02-\($0)")) }
         #expect(days == [10, 11, 14, 18, 19])
     }
@@ -82,10 +83,11 @@ import Vocabulary
     @Test(.tags(.randomized)) func `a set of days is a set of numbers`() {
         var dice = SeededGenerator(seed: 12)
         for round in 0..<40 {
-            // Now and then at the ends of what it holds.
+            // The window crosses the first supported day, crosses the last, or lies between.
             let base: Int64 = [-400, 83_800, Int64.random(in: 0..<83_000, using: &dice)][round % 3]
             let window = base..<base + 260
             let weekdays = UInt8.random(in: 0...127, using: &dice)
+            // Every fourth round starts from the days of random weekdays, one bit for each.
             var set = round % 4 == 0 ? DaySet(weekdays: weekdays) : DaySet()
             var numbers = Set(
                 window.filter { day in

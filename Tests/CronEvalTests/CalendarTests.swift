@@ -38,7 +38,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         try Schedule(parsing: text, zone: zone, in: systemZones, calendar: rule)
     }
 
-    /// The fires of a range of UTC dates as `MM-DD`, by the zone's wall.
+    /// The fire times between two UTC dates, as `MM-DD` in the schedule's zone.
     private func dates(
         _ schedule: Schedule,
         from: String,
@@ -76,7 +76,7 @@ func days(_ texts: String...) throws -> DayCalendar {
                 10-12 10-13
                 """
         )
-        // 261 weekdays, less 19 that are holidays, and 6 weekend days.
+        // There are 261 weekdays, minus 19 that are holidays, plus 6 weekend days that are worked.
         let year = try instant("2026-01-01T00:00:00Z")..<instant("2027-01-01T00:00:00Z")
         #expect(daily.count(in: year) == 248)
     }
@@ -113,12 +113,12 @@ func days(_ texts: String...) throws -> DayCalendar {
 
         let closed = [try days("12-24..01-02")]
         let after = CalendarRule(only: workweek, except: closed, shift: .next)
-        // 3 January 2027 is a Sunday.
+        // The closure is followed by 3 January: a Sunday in 2027, and a Monday in 2028.
         #expect(
             try dates(schedule("0 9 24 12 *", after), from: "2026-12-01", before: "2028-02-01")
                 == "01-04 01-03"
         )
-        // All of the days between are one fire.
+        // All eight closed days shift to the same day, which fires once.
         #expect(
             try dates(schedule("0 9 24-31 12 *", after), from: "2026-12-01", before: "2028-02-01")
                 == "01-04 01-03"
@@ -128,6 +128,7 @@ func days(_ texts: String...) throws -> DayCalendar {
             try dates(schedule("0 9 1 1 *", before), from: "2026-12-01", before: "2028-02-01")
                 == "12-23 12-23"
         )
+        // 28 February 2026 is a Saturday.
         #expect(
             try dates(schedule("0 9 28 2 *", after), from: "2026-02-01", before: "2026-04-01")
                 == "03-02"
@@ -147,6 +148,7 @@ func days(_ texts: String...) throws -> DayCalendar {
 
     @Test func `Friday the 13th is skipped or shifted if it is a holiday`() throws {
         let holiday = try days("2026-03-13")
+        // `+FRI` requires both the day of the month and the weekday to match.
         let left = try schedule("0 9 13 * +FRI", CalendarRule(except: [holiday]))
         #expect(try dates(left, from: "2026-01-01", before: "2027-01-01") == "02-13 11-13")
         let moved = try schedule("0 9 13 * +FRI", CalendarRule(except: [holiday], shift: .next))
@@ -154,6 +156,7 @@ func days(_ texts: String...) throws -> DayCalendar {
     }
 
     @Test func `several calendars leave out what any of them names`() throws {
+        // Bit 0 is Sunday, so `0b10` is Monday. 1 March 2026 is a Sunday.
         let rule = CalendarRule(
             only: workweek,
             except: [try days("2026-03-03"), try days("03-05..03-06"), DayCalendar(weekdays: 0b10)]
@@ -210,6 +213,7 @@ func days(_ texts: String...) throws -> DayCalendar {
     }
 
     @Test func `a single instant that is moved into a clock change fires once`() throws {
+        // On the next day, the first time is skipped and the second occurs twice.
         for (text, expected) in [
             ("@at 2024-03-09T02:30:15", "2024-03-10T07:00:15Z"),
             ("@at 2024-11-02T01:30", "2024-11-03T05:30:00Z"),
@@ -261,7 +265,8 @@ func days(_ texts: String...) throws -> DayCalendar {
     @Test func `jitter depends on the seed, is below its bound, and shifts all fires equally`()
         throws
     {
-        // h("job-1", "jitter") = ff68391bb9b0fdfd.
+        // The delay in milliseconds is the hash of the seed, 0xff68391bb9b0fdfd, modulo the jitter.
+        // Jitter is capped at a day, so the last two rows have the same delay.
         for (jitter, delay) in [
             (600_000, 16_445), (86_400_000, 5_416_445), (900_000_000, 5_416_445),
         ] {

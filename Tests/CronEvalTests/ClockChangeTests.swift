@@ -17,6 +17,7 @@ import Vocabulary
         var testDescription: String { "\(zone) \(text)" }
     }
 
+    /// A probe from 01:20 to 04:00 on the night when clocks jump from 02:00 to 03:00.
     static func newYorkGap(_ text: String, _ fires: String...) -> Probe {
         Probe(
             zone: "America/New_York",
@@ -27,6 +28,7 @@ import Vocabulary
         )
     }
 
+    /// A probe from 01:00 to 02:30 on the night when the hour from 01:00 is repeated.
     static func newYorkOverlap(_ text: String, _ fires: String...) -> Probe {
         Probe(
             zone: "America/New_York",
@@ -37,6 +39,10 @@ import Vocabulary
         )
     }
 
+    /// The expected fires around clock changes.
+    ///
+    /// If the second, minute or hour field begins with `*`, skipped times do not fire and repeated
+    /// ones fire twice. Otherwise skipped times fire right after the gap, and repeated ones once.
     static let probes: [Probe] = [
         newYorkGap("30 2 * * *", "03:00 -4"),
         newYorkGap("0,30 2 * * *", "03:00 -4"),
@@ -46,6 +52,7 @@ import Vocabulary
         newYorkGap("*/20 * * * *", "01:40 -5", "03:00 -4", "03:20 -4", "03:40 -4", "04:00 -4"),
         newYorkGap("30 0-6 * * *", "01:30 -5", "03:00 -4", "03:30 -4"),
         newYorkGap("0 30 2 * * *", "03:00 -4"),
+        // These fire at 03:00:15 and 03:00:45; the text omits the seconds.
         newYorkGap("15,45 30 2 * * *", "03:00 -4", "03:00 -4"),
         newYorkOverlap("30 1 * * *", "01:30 -4"),
         newYorkOverlap("*/30 1 * * *", "01:00 -4", "01:30 -4", "01:00 -5", "01:30 -5"),
@@ -110,7 +117,7 @@ import Vocabulary
             through: "1993-08-23T12:00:00Z",
             fires: ["08-20 12:00 -12", "08-22 12:00 12", "08-23 12:00 12"]
         ),
-        // 44 minutes and 30 seconds were skipped: whole minutes lead to half a minute after.
+        // Clocks jumped from 00:00 to 00:44:30. Both times fire once, at the next whole minute.
         Probe(
             zone: "Africa/Monrovia",
             text: "10,20 0 7 1 *",

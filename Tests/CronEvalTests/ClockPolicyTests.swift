@@ -13,7 +13,9 @@ import Vocabulary
         let before: String
         /// The fires under each policy, as local date, time and offset from UTC in hours.
         ///
-        /// A policy has a word for gaps, for overlaps or for both; the rest is the default.
+        /// A policy has a word for skipped times (`next`, `skip`), for repeated times (`first`,
+        /// `last`, `both`), or one of each. The default is `skip` and `both` if the minute or hour
+        /// field begins with `*`, and otherwise `next` and `first`.
         let fires: [(policy: String, fires: [String])]
 
         var testDescription: String { "\(zone) \(text) \(from)" }
@@ -79,7 +81,7 @@ import Vocabulary
             before: "2007-04-03T00:00:00Z",
             fires: [("", ["04-01 02:30 -4"]), ("skip", ["04-01 02:30 -4"])]
         ),
-        // Beyond the table, by the footer's rule.
+        // This is after the zone file's last listed change, so the rule in its footer applies.
         Probe(
             zone: "America/New_York",
             text: "30 2 * * *",
@@ -137,7 +139,7 @@ import Vocabulary
                 ("both", ["02-17 23:30 -2", "02-17 23:30 -3"]),
             ]
         ),
-        // A day that there was not: a correction of the calendar, whatever the policy.
+        // 30 December was skipped. A change that large is no daylight saving, so no policy applies.
         Probe(
             zone: "Pacific/Apia",
             text: "30 12 * * *",
@@ -196,7 +198,7 @@ import Vocabulary
     ]
 
     static let others: [Probe] = [
-        // Winter time is the exception there.
+        // The zone data treats summer time as standard there, with a negative saving in winter.
         Probe(
             zone: "Europe/Dublin",
             text: "30 1 * * *",
@@ -229,7 +231,7 @@ import Vocabulary
             before: "2024-04-14T12:00:00Z",
             fires: [("", ["04-14 03:00 1"]), ("skip", [])]
         ),
-        // For good.
+        // A permanent change of the offset.
         Probe(
             zone: "Europe/Moscow",
             text: "30 1 * * *",

@@ -56,12 +56,14 @@ import Vocabulary
         let schedule = try Schedule("@every 100ms")
         let fires = schedule.fires(after: .epoch)
         #expect(fires.prefix(3).map(\.unixMilliseconds) == [100, 200, 300])
-        // The years 1970 to 2199 have 84,006 days, with 864,000 fires each.
+        // The years 1970 to 2199 have 84,006 days, with 864,000 fires each. The fire at the epoch
+        // itself is not after it.
         #expect(fires.count == 84_006 * 864_000 - 1)
         #expect(fires.last == Instant(unixMilliseconds: 84_006 * 86_400_000 - 100))
     }
 
     @Test func `nothing lies outside of 1970 to 2199`() throws {
+        // These are 230 years, of which 56 are leap years.
         for (text, count) in [
             ("0 0 29 2 *", 56), ("@yearly", 230), ("@at 2030-01-01T00:00Z", 1),
             ("@every 366d", 230),
@@ -82,10 +84,10 @@ import Vocabulary
     @Test func `a century is counted without a list`() throws {
         for zone in ["UTC", "America/New_York", "Australia/Lord_Howe"] {
             let schedule = try Schedule("30 2 * * *", zone: zone)
-            // One for every day, be its half past two skipped or repeated.
+            // There is one fire a day, even if a clock change skips or repeats 02:30.
             #expect(try schedule.count(in: years(2000, 2099)) == 36_525, "\(zone)")
         }
-        // The minutes of real time, though not all are on the wall.
+        // Every elapsed minute fires once, whatever the clock changes.
         let minutes = try Schedule("* * * * *", zone: "America/New_York")
         #expect(try minutes.count(in: years(2024, 2024)) == 366 * 1_440)
         #expect(try minutes.count(in: years(2000, 2099)) == 36_525 * 1_440)

@@ -50,6 +50,7 @@ import Vocabulary
                 #expect(error.column >= 1 && end <= text.utf8.count, "\(text): \(error)")
             }
         }
+        // Enough texts must stay valid, or the test would exercise only the refusals.
         #expect(accepted > 500)
     }
 
@@ -75,7 +76,7 @@ import Vocabulary
         for round in 0..<1_500 {
             var bytes = samples[round % 2]
             for _ in 0..<Int.random(in: 1...4, using: &dice) {
-                // Half of the blows go to the headers, where they do most harm.
+                // Half of the changes go to the first 120 bytes, which include the header.
                 let limit = Bool.random(using: &dice) ? min(bytes.count, 120) : bytes.count
                 let place = Int.random(in: 0..<limit, using: &dice)
                 bytes[place] = UInt8.random(in: 0...255, using: &dice)
@@ -93,6 +94,7 @@ import Vocabulary
                     through: .init(unixMilliseconds: .max),
                     limit: 3
                 )
+                // The times must be in order; a schedule that was refused has none.
                 #expect(fires.map { $0 == $0.sorted() } ?? true)
                 _ = schedule?.previous(before: time)
             }

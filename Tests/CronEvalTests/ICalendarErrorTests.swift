@@ -99,6 +99,7 @@ import Vocabulary
             ICalendarText.bytes((0..<count).map(line).joined(separator: "\n"))
         }
         func event(_ lines: String) -> String { "BEGIN:VEVENT\n\(lines)\nEND:VEVENT" }
+        // A valid file of exactly `count` bytes, in lines that stay below the limit of a line.
         func padded(to count: Int) -> [UInt8] {
             var bytes = ICalendarText.bytes("X-A:b")
             while bytes.count < count {
@@ -116,7 +117,8 @@ import Vocabulary
                     + "\n" + event("DTSTART:20260101\nDURATION:P\(rest)D")
             )
         }
-        // Each rule looks at a January in each of the 230 years to 2199.
+        // Each rule looks at a January in each of the 230 years to 2199. The limit of 500,000
+        // months therefore allows 2,173 rules.
         func months(_ count: Int) -> [UInt8] {
             let rule = "DTSTART:19700101\nRRULE:FREQ=MONTHLY;INTERVAL=12;BYMONTH=7"
             return text(of: count) { _ in event(rule) }
@@ -134,6 +136,7 @@ import Vocabulary
                 beyond: padded(to: 4 << 20 + 1)
             ),
             Limit(
+                // After unfolding, `X:` and 32,767 times `ab` are 64 KiB.
                 name: "bytes of a line",
                 code: .lineTooLong,
                 within: text(of: 1) { _ in "X:" + String(repeating: "a\n b", count: 32_767) },
@@ -238,6 +241,7 @@ import Vocabulary
 
     @Test func `every note says what was ignored and why`() throws {
         let calendar = try ICalendar(parsing: ICalendarText.bytes(Self.passedOver))
+        // The placeholder byte 1 becomes `é` in Latin-1, which is invalid UTF-8.
         let latin = ICalendarText.event("DTSTART:20260101\nSUMMARY:Caf\u{1}").map {
             $0 == 1 ? 0xE9 : $0
         }
@@ -248,6 +252,7 @@ import Vocabulary
             notes.map { "\($0.kind): \($0)\n" }.joined(),
             named: "icalendar-notes.txt"
         )
+        // Only one event is kept, with January 1 and 3; its EXDATE removes January 2.
         #expect(ICalendarText.lines(calendar) == "Kept\u{7F}: 2026-01 1 3")
         #expect(Set(notes.map(\.kind)) == Set(ICalendarNote.Kind.allCases))
     }

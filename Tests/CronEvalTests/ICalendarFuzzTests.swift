@@ -36,6 +36,7 @@ import Vocabulary
                 for event in calendar.events {
                     recurring += event.days.count > 1 ? 1 : 0
                     #expect(!event.days.isEmpty)
+                    // The ranges of days are sorted, and neither overlap nor touch.
                     for (days, next) in zip(event.days, event.days.dropFirst()) {
                         let gap = next.lowerBound.daysSinceEpoch - days.upperBound.daysSinceEpoch
                         #expect(gap > 1, "\(String(decoding: bytes, as: UTF8.self))")
@@ -51,6 +52,7 @@ import Vocabulary
                 #expect(error.message.utf8.count < 400, "\(error)")
             }
         }
+        // Enough damaged files must stay valid for the checks above to be meaningful.
         #expect(accepted > 1_500)
         #expect(recurring > 500)
     }

@@ -67,6 +67,7 @@ import Vocabulary
             included: days(.workday),
             excluded: days(.holiday)
         ).days
+        // February: the 15th to the 23rd are holidays, and Saturdays 14 and 28 are worked.
         let worked = try (1...28).filter { day in
             workdays.contains(try #require(CivilDate(year: 2026, month: 2, day: day)))
         }
@@ -206,7 +207,7 @@ import Vocabulary
         #expect(try event(series) == "Betriebsferien: 2020-12 29; 2021-02 23")
         let week = "DTSTART:20261224T000000\nRRULE:FREQ=DAILY;UNTIL=20261226T000000"
         #expect(try event(week) == "Betriebsferien: 2026-12 24-26")
-        // In UTC nobody knows whose days these are; and half a day is none.
+        // Midnight in UTC need not begin a local day, and part of a day is not a whole day.
         for lines in [
             "DTSTART:20261224T000000Z\nDTEND:20261225T000000Z",
             "DTSTART:20261224T000000\nDTEND:20261224T120000", "DTSTART:20261224T120000",
@@ -255,6 +256,7 @@ import Vocabulary
             ICalendarText.lines(file)
                 == "Freeze: 2026-01 5 26\nFreeze (longer): 2026-01 20-21"
         )
+        // Each note begins with its line number: the time in `UNTIL`, and the event "Standup".
         #expect(ICalendarText.notes(file) == ["10 ignoredTime", "26 timedEvent"])
     }
 }

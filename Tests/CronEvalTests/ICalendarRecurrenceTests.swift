@@ -5,9 +5,11 @@ import Testing
 import Vocabulary
 
 @Suite struct `iCalendar recurrence` {
-    /// RFC 5545, section 3.8.5.3, as dates: start, rule, days; `...` if there are more.
+    /// The examples of RFC 5545, section 3.8.5.3, with dates in place of times.
     ///
-    /// UNTIL is the last date that its time there allows.
+    /// Each has a line with the start and the rule, and an indented line with the expected days:
+    /// `1997-09 2 9-11` means September 2, 9, 10 and 11, and `...` means that more days follow.
+    /// Where the RFC gives UNTIL a time, it is replaced by the last date that this time allows.
     static let examples = """
         19970902 FREQ=DAILY;COUNT=10
           1997-09 2-11
@@ -118,7 +120,10 @@ import Vocabulary
         #expect(days.hasPrefix("1998-02 13; 1998-03 13; 1998-11 13; 1999-08 13; 2000-10 13; "))
     }
 
-    /// Start, rule, days: where the standard leaves room, and corners of the calendar.
+    /// Cases that the standard leaves open, and edge cases, in the notation of `examples`.
+    ///
+    /// The start is the first occurrence and counts toward COUNT, even if the rule does not match
+    /// it. An UNTIL before the start leaves no days. Only days from 1970 to 2199 are listed.
     static let decisions = """
         20260102 FREQ=MONTHLY;BYMONTHDAY=15;COUNT=3
           2026-01 2 15; 2026-02 15
@@ -183,6 +188,7 @@ import Vocabulary
     }
 
     @Test func `further rules and dates are added, exceptions are taken away`() throws {
+        // Each occurrence lasts two days. An EXDATE removes only one that begins on its date.
         let days = try ICalendarText.days(
             """
             EXDATE;VALUE=DATE:20260108,20260201
@@ -210,6 +216,7 @@ import Vocabulary
             let days = try ICalendarText.days(
                 "DTSTART;VALUE=DATE:00010101\nRDATE:20260101\nRRULE:\(rule)"
             )
+            // Only the RDATE remains, because the start is before 1970.
             #expect(days == "2026-01 1", "\(rule)")
         }
     }

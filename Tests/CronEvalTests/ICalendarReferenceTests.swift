@@ -5,10 +5,12 @@ import Testing
 import Vocabulary
 
 @Suite struct `iCalendar recurrence elsewhere` {
-    /// Start and rule, then the days since 1970 that python-dateutil 2.9.0 finds, or their digest.
+    /// Pairs of lines: a start and a rule, then the days that python-dateutil 2.9.0 finds.
     ///
-    /// With two adjustments, which RFC 5545 asks for: the start is always the first occurrence,
-    /// and week numbers without weekdays mean the weekday of the start.
+    /// Days are listed by month, as in `1973-07 3; 1973-11 1-26`, or summarized by their count, the
+    /// last day and a digest. Only days from 1970 to 2199 count, so there may be fewer than COUNT.
+    /// RFC 5545 requires two adjustments: the start is always the first occurrence, and week
+    /// numbers without weekdays mean the weekday of the start.
     static let rows = """
         19670811 FREQ=DAILY;INTERVAL=53;COUNT=37;BYDAY=FR,TU;WKST=MO
           31 days to 1985-11-22, 72c1cfe87a5bc0bf

@@ -4,11 +4,15 @@
 import Testing
 import Vocabulary
 
+/// `ICalendarText` puts two lines before the given text, and `event` adds `BEGIN:VEVENT` as line 3.
+///
+/// Days are written as `2026-02 17-28; 2026-03 1-2`, and a note as its line number and its kind.
 @Suite struct `iCalendar files` {
     @Test func `an event has the days from DTSTART to before DTEND`() throws {
         #expect(try ICalendarText.days("DTSTART;VALUE=DATE:20260217") == "2026-02 17")
         for (end, days) in [
             ("DTEND;VALUE=DATE:20260218", "2026-02 17"),
+            // An event without any length still has its first day.
             ("DTEND;VALUE=DATE:20260217", "2026-02 17"),
             ("DTEND:20260220", "2026-02 17-19"),
             ("DTEND;VALUE=DATE:20260303", "2026-02 17-28; 2026-03 1-2"),
@@ -136,6 +140,7 @@ import Vocabulary
             "DTSTART;X=\"a:b;VALUE=DATE-TIME\";VALUE=DATE:20260101",
             "dtstart;Value=\"date\":20260101", "DTSTART;X=a=b;VALUE=DATE: 20260101 ",
             "DTSTART;;X;VALUE=DATE:20260101", "DTSTART;VALUE=DATE:20260101T093000",
+            // A value without a time is a date, whatever type it declares.
             "DTSTART;VALUE=DATE-TIME:20260101",
         ] {
             #expect(try ICalendarText.days(start) == "2026-01 1", "\(start)")
@@ -180,6 +185,7 @@ import Vocabulary
             """
         )
         #expect(ICalendarText.lines(calendar) == "Neujahr: 2026-01 1")
+        // The two notes are for `VTODO` and `X:VEVENT`.
         #expect(ICalendarText.notes(calendar) == ["23 ignoredComponent", "29 ignoredComponent"])
     }
 
@@ -232,6 +238,7 @@ import Vocabulary
                 == "Moved: 2026-05 4\nLabour Day: 2024-05 1; 2025-05 1\n"
                 + "Of no series here: 2025-05 1"
         )
+        // Of the five years, 2026 is moved, 2027 is cancelled, and 2028 has become a timed event.
         #expect(ICalendarText.notes(calendar) == ["20 timedEvent"])
         #expect(calendar.timedEventCount == 1)
     }
@@ -268,6 +275,7 @@ import Vocabulary
             ("DTSTART:20201001\nRRULE:FREQ=YEARLY;BYMONTH=10;BYMONTHDAY=1", "10-01"),
             ("DTSTART:20201224\nDTEND:20210103\nRRULE:FREQ=YEARLY", "12-24..01-02"),
             ("DTSTART:20200229\nRRULE:FREQ=YEARLY", "02-29"),
+            // These four days end on a different date in a leap year.
             ("DTSTART:20200227\nDURATION:P4D\nRRULE:FREQ=YEARLY", "endless"),
             ("DTSTART:20200525\nRRULE:FREQ=YEARLY;BYMONTH=5;BYDAY=-1MO", "endless"),
             ("DTSTART:20201001\nRRULE:FREQ=YEARLY\nEXDATE:20211001", "endless"),
@@ -292,6 +300,7 @@ import Vocabulary
         let text = String(decoding: ICalendarText.event("DTSTART:20260510"), as: UTF8.self)
         let bytes = "\u{FEFF}\(text)".utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
         #expect(try ICalendar(parsing: bytes).events.count == 1)
+        // A carriage return alone is also accepted as a line end.
         let old = Array(text.replacing("\r\n", with: "\r").utf8)
         #expect(try ICalendar(parsing: old).events.count == 1)
     }

@@ -13,6 +13,7 @@ import Vocabulary
             anchor: anchor
         )
         let next = schedule.next(after: Instant(unixSeconds: 1_000))
+        // The 12th interval of 90 seconds is the first that ends after second 1,000.
         #expect(next == Instant(unixMilliseconds: 1_234 + 12 * 90_000))
         #expect(schedule.previous(before: Instant(unixSeconds: 1)) == nil)
         #expect(schedule.previous(before: Instant(unixSeconds: 2)) == anchor)
@@ -59,8 +60,11 @@ import Vocabulary
         ("Asia/Tokyo", "@at 2030-01-01T09:00", "2030-01-01T00:00:00Z"),
         ("Asia/Tokyo", "@at 2030-01-01T09:00:30Z", "2030-01-01T09:00:30Z"),
         ("UTC", "@at 2030-01-01T09:00-05:30", "2030-01-01T14:30:00Z"),
+        // A time that comes twice means its first occurrence.
         ("America/New_York", "@at 2024-11-03T01:30", "2024-11-03T05:30:00Z"),
+        // A skipped time moves to the end of the gap, and keeps its seconds.
         ("America/New_York", "@at 2024-03-10T02:30:15", "2024-03-10T07:00:15Z"),
+        // Samoa skipped this whole day.
         ("Pacific/Apia", "@at 2011-12-30T12:00", "2011-12-30T10:00:00Z"),
     ]
 

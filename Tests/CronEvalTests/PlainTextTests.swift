@@ -74,6 +74,7 @@ import Vocabulary
             if try isAcceptedByBoth(String(text)) { accepted += 1 }
             if PlainReader.read(String(text)) != nil { quick += 1 }
         }
+        // The comparison means little unless many texts are valid and take the fast path.
         #expect(accepted > 2_500)
         #expect(quick > accepted / 2)
     }

@@ -56,6 +56,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
     }
 
     @Test func `a leap day that a calendar rarely allows takes few lookups`() throws {
+        // The calendar allows Sundays, and of all leap days only that of 2196.
         let sparse = DayCalendar(
             weekdays: 0b1,
             included: [try CalendarDays(parsing: "2196-02-29")],
@@ -88,12 +89,13 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         let walls = WallTimes(times: pattern.times, dates: dates)
         let century = Int64(946_684_800)..<4_102_444_800
         #expect(walls.fireCount(in: century, by: schedule.clock) == century.count)
-        // Two changes a year, and three lookups between them.
+        // 200 clock changes divide the century into 201 periods, with at most three lookups each.
         #expect(dates.counter.questions.withLock { $0 } <= 201 * 3)
     }
 
     @Test func `an interval that misses every allowed day is known never to fire`() throws {
-        // Thursdays, always; the search itself would pass eighty weeks for every year it looks at.
+        // `@every 7d` counts from 1970-01-01, so it always falls on a Thursday, while the calendar
+        // allows only Mondays. The second calendar adds one Thursday, 2199-12-26.
         let monday = CalendarRule(only: DayCalendar(weekdays: 0b10))
         let schedule = try Schedule(parsing: "@every 7d", in: systemZones, calendar: monday)
         #expect(schedule.neverFires)

@@ -6,6 +6,11 @@ import Vocabulary
 
 @Suite struct `Schedule syntax` {
     /// Each row has a text and its first fire after 2025-01-01T00:00Z; `rej` means rejected.
+    ///
+    /// Times are written as `YY-MM-DD hh:mm`, without century or seconds. 2025-01-01 is a
+    /// Wednesday. `L` means last, `W` the nearest weekday, and `#n` the nth of the month. A day may
+    /// match either day field, unless one begins with `*` or the weekday with `+`. `H` is rejected
+    /// here because no seed is given.
     static let rows = """
         22-2 * * * *|25-01-01 00:01
         0 22-2 * * *|25-01-01 01:00
@@ -95,7 +100,7 @@ import Vocabulary
         return "\(text.dropFirst(2).prefix(8)) \(text.dropFirst(11).prefix(5))"
     }
 
-    /// The days of month or week that an item selects, by firing through a long month.
+    /// The days on which each text fires in March 2025, which begins on a Saturday.
     static let meanings: [(text: String, days: String)] = [
         ("0 0 28-3 3 *", "1 2 3 28 29 30 31"),
         ("0 0 28-3/2 3 *", "1 3 28 30"),
@@ -135,7 +140,7 @@ import Vocabulary
     }
 
     @Test func `H is the documented hash`() throws {
-        // h("job-1", "minute") = 1c63de9e3d31a3d8.
+        // h("job-1", "minute") = 1c63de9e3d31a3d8, which is 36 modulo 60.
         let start = try instant("2025-01-01T00:00:00Z")
         let minute = try Schedule("H * * * *", seed: "job-1").next(after: start)
         #expect(minute == Instant(unixSeconds: start.unixSeconds + 36 * 60))

@@ -46,6 +46,7 @@ import Vocabulary
     @Test func `every error gives its position, its value, and the remedy`() throws {
         var report = ""
         var codes: Set<ScheduleError.Code> = []
+        // The last text is one byte longer than a schedule may be.
         for text in Self.faulty + [String(repeating: "1", count: 1_025)] {
             let error = try #require(throws: ScheduleError.self, "\(text)") {
                 try Schedule(text)
@@ -65,6 +66,7 @@ import Vocabulary
         "2026-02-17..12-31", "12-24..2027-01-02", "02-30", "13-01", "1-1", "Christmas",
         "1969-12-31", "2200-01-01", "2026-02-18..2026-02-17", "\u{FF11}2-25", "2026-02-17 ",
     ]
+    /// Invalid periods, and one that only appears to be: 18:00+08:00 is an hour before 11:00Z.
     static let faultyPeriods = [
         "", "2026-12-20T18:00", "2026-12-20..2026-12-21", "2026-12-20T18:00..2026-12-20T24:00",
         "2026-12-20T18:00..2026-12-19T18:00", "2026-12-20T18:00..2026-12-20T18:00",

@@ -125,7 +125,9 @@ import Vocabulary
         #expect(refusal(whole) == nil)
         #expect(refusal([]) == .notTZif)
         #expect(refusal(Array("# tzdata".utf8)) == .notTZif)
+        // A header has 44 bytes.
         for count in 44..<whole.count { #expect(refusal(Array(whole[..<count])) == .truncated) }
+        // Changes must be in strict order and not too late, and an offset must be under 26 hours.
         #expect(refusal(TZifText(changes: [(5, 0), (5, 60)]).bytes) == .outOfBounds)
         #expect(refusal(TZifText(changes: [(.max, 60)]).bytes) == .outOfBounds)
         #expect(refusal(TZifText(changes: [(1 << 53, 60)]).bytes) == .outOfBounds)
@@ -136,7 +138,8 @@ import Vocabulary
             #expect(refusal(TZifText(footer: footer).bytes) == .footer, "\(footer)")
         }
         var leaps = whole
-        // The count of leap seconds in the second header.
+        // The second header follows the first (44 bytes), one time type (6) and its name (4).
+        // Its byte 31 ends the count of leap seconds, and each of those takes 12 bytes.
         let header = 44 + 6 + 4
         leaps[header + 31] = 1
         leaps += [UInt8](repeating: 0, count: 12)

@@ -37,17 +37,18 @@ import Testing
     }
 
     @Test func `agree with Rota, or differ in a way that a rule explains`() {
-        // Every second: the slow evaluator takes its time, and `make verify-cron` asks for all.
+        // Take every other case, since the evaluator is slow; `make verify-cron` checks them all.
         let cases = stride(from: 0, to: recording.cases.count, by: 2).map { recording.cases[$0] }
         let verification = verification(of: cases)
         for judge in Judge.allCases {
             let tally = tally(judge, of: cases, by: verification)
             #expect(tally.unexplained.isEmpty, "\(tally.findings(limit: 5))")
+            // Most answers must agree outright, without an explanation.
             #expect(tally.agreed * 2 > tally.cases, "\(judge)")
         }
     }
 
-    /// An explanation that covered everything would cover these, too.
+    /// Checks that the rules which explain differences do not also excuse deliberate mistakes.
     @Test(arguments: Mistake.allCases)
     func `disagree with us if we are wrong`(mistake: Mistake) throws {
         let plain = PlainJudge(zones: zones)
@@ -59,7 +60,7 @@ import Testing
         let findings = Judge.allCases.flatMap {
             tally($0, of: cases, by: verification).unexplained
         }
-        // A judge that knows better than we do says what the documentation says.
+        // At least one unexplained difference must be a judge giving the correct answer.
         let corrections = findings.filter { plain.answer($0.question) == $0.theirs }
         #expect(!corrections.isEmpty, "of \(cases.count) cases")
     }

@@ -9,6 +9,9 @@ import Testing
     let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
     let newYork = "America/New_York"
 
+    /// Compares `judge`, another implementation, with Rota on the first two times after `start`.
+    ///
+    /// `start` defaults to 2024-01-01 in UTC, and an omitted answer to Rota's real one.
     func verdict(
         _ judge: Judge,
         _ text: String,
@@ -57,6 +60,7 @@ import Testing
     let beforeGap: Int64 = 1_710_053_999
 
     @Test func `explain a lost time only where the clock skips it`() {
+        // These are 03:00 on 10 March, when the gap ends, and 02:30 on 11 March.
         let (gap, next): (Int64, Int64) = (1_710_054_000, 1_710_138_600)
         #expect(
             verdict(

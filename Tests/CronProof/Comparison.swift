@@ -122,6 +122,7 @@ struct Comparison {
         Difference("\(what)\n  schedule: \(job)\n  range: \(text(range))")
     }
 
+    /// Describes `value`; a large integer is taken to be a time in milliseconds, not a count.
     private func told(_ value: some Any) -> String {
         if let time = value as? Int, abs(time) > 1_000_000 { return text(time) }
         return "\(value)"

@@ -199,7 +199,7 @@ struct FieldMaker {
     /// Whether no other weekday of the month is as near to `day`.
     private static func isNearest(_ date: CivilDate, to day: Int) -> Bool {
         let length = CivilDate.length(ofMonth: date.month, year: date.year)
-        // A nearest weekday is a weekday, and one of five days around has to be one.
+        // The nearest weekday (Monday to Friday, 1 to 5) is at most two days from `day`.
         guard day >= 1, day <= length, abs(date.day - day) <= 2, (1...5).contains(date.weekday)
         else { return false }
         let weekdays = (1...length).filter { other in
@@ -225,7 +225,7 @@ struct FieldMaker {
     }
 }
 
-/// The hash behind `H` and jitter, written down once more from its description.
+/// An independent implementation of the hash for `H` and jitter: FNV-1a, then Murmur3's finalizer.
 enum ReferenceHash {
     static func of(_ seed: String, _ name: String) -> UInt64 {
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325

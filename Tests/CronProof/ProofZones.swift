@@ -19,6 +19,7 @@ struct ProofZone {
         self.rules = rules
         var changes: [ZoneChange] = []
         var cursor = Instant.epoch
+        // The bound is 2200-01-01T00:00:00Z.
         while let change = rules.firstChange(after: cursor),
             change.instant.unixSeconds < 7_258_118_400
         {
@@ -81,6 +82,7 @@ struct ProofZones {
 
     private static let oddMinutes: [String: [UInt8]] = {
         var files: [String: [UInt8]] = [:]
+        // A change of up to three hours (180 minutes) counts as daylight saving.
         for minutes: Int32 in [1, 20, 61, 179, 180, 181, 240, 1_440] {
             files["Odd/Forward\(minutes)"] = TZifText.oneShift(seconds: minutes * 60)
             files["Odd/Back\(minutes)"] = TZifText.oneShift(seconds: -minutes * 60)
@@ -99,6 +101,7 @@ struct ProofZones {
     private static let oddSeconds: [String: [UInt8]] = {
         var files: [String: [UInt8]] = [:]
         for seconds: Int32 in [1, 30, 59, 60, 61, 90, 119, 1_830, 3_599, 10_800, 10_801] {
+            // The change happens on a whole minute, or 29 seconds after it.
             for time: Int64 in [1_583_820_000, 1_583_820_029] {
                 let name = "\(seconds)at\(time % 60)"
                 files["Odd/Forward\(name)"] = TZifText.oneShift(seconds: seconds, at: time)

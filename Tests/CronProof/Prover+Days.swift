@@ -13,6 +13,7 @@ extension Prover {
         let zone = zones.fixed.random(using: &dice)
         let offset = zone.offsetInSeconds(at: 0)
         let length = Int.random(in: 100...900, using: &dice)
+        // One case in eight crosses the first supported day, and one crosses the last.
         let first =
             switch Int.random(in: 0..<8, using: &dice) {
             case 0: -4
@@ -37,7 +38,8 @@ extension Prover {
             let all = days.filter { job.fires(on: $0, by: cron) }.flatMap { day in
                 times.map { day * 86_400 + $0 - offset }
             }
-            // What the wall's last day has in UTC lies a day further at most.
+            // The zone's offset can move a fire by up to a day, so the first and last days are not
+            // compared.
             let range = (first + 1) * 86_400..<(first + length - 1) * 86_400
             let fires = all.filter { range.contains($0) && $0 >= 0 }
             let comparison = try Comparison(
@@ -50,7 +52,7 @@ extension Prover {
         try countAllYears(zone, offset, rules.random(using: &dice), &dice, &tally)
     }
 
-    /// From the first fire there is to the last.
+    /// Compares the number of fires in all supported years, in one call out of 20.
     private func countAllYears(
         _ zone: ProofZone,
         _ offset: Int,
@@ -99,7 +101,8 @@ extension Prover {
             let length = Int.random(in: 1...40, using: &dice) * period
             let start = center * 1_000 - Int.random(in: 0...length, using: &dice)
             let range = start..<start + length
-            // The grid goes on for ever, in both directions.
+            // Fires lie at multiples of the period before and after the anchor. Begin with one that
+            // precedes the range.
             var fire = job.anchor + ((start - job.anchor).floored(by: period) - 1) * period
             var fires: [Int] = []
             while fire < range.upperBound {
@@ -194,7 +197,9 @@ extension Prover {
 }
 
 extension ProofJob {
-    /// Where a single instant goes, in UTC seconds, by its date and the time on its wall.
+    /// The UTC second to which the calendar rule shifts a fire; `nil` if the rule drops it.
+    ///
+    /// The shift changes the local date, and keeps the local time of day.
     func place(of second: Int) -> Int? {
         guard let rule else { return second }
         let wall = second + zone.offsetInSeconds(at: second)

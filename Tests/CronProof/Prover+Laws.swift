@@ -27,6 +27,7 @@ extension Prover {
             job.anchor = Int.random(in: -1_000_000_000_000...4_000_000_000_000, using: &dice)
             if job.rule?.shift != nil { job.rule = nil }
         case 2:
+            // Day 84,006 is 2200-01-01, the end of the supported range.
             job.text = "@at \(min(max(center, 0), 84_006 * 86_400 - 1))"
         default: break
         }
@@ -57,7 +58,7 @@ extension Prover {
                     + Int.random(in: 0...[1_000, 100_000_000].random(using: &dice), using: &dice)
                 try laws.check(from: time, to: later, &tally)
             }
-            // Counts of all time are slow.
+            // Only one extreme is checked per job, since counting over all of time is slow.
             let extremes = [Int.min, Int.min + 1, -1, 0, 1, Int.max - 1, Int.max]
             try laws.checkExtreme(extremes.random(using: &dice), &tally)
         }
@@ -175,7 +176,7 @@ private struct Laws {
         tally.count(.law, 3)
     }
 
-    /// What holds where arithmetic ends.
+    /// Checks the laws at extreme times, where arithmetic could overflow.
     func checkExtreme(_ time: Int, _ tally: inout ProofTally) throws(Difference) {
         let (next, previous) = (next(time), previous(time))
         try expect(next.map { $0 > time } ?? true, "next is later", time)
@@ -188,6 +189,7 @@ private struct Laws {
             "isEmpty is no count",
             time
         )
+        // This only checks that the call does not trap.
         _ = schedule.fires(after: instant(time)).first
         tally.count(.law, 3)
     }

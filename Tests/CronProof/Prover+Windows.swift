@@ -1,4 +1,4 @@
-// Fields, seen minute by minute.
+// Compares the times of random cron expressions with a reference that walks the wall clock.
 
 internal import CronEval
 internal import Vocabulary
@@ -9,12 +9,12 @@ struct ProofWindow {
     let history: WallHistory
     /// UTC seconds that may be asked about; the history reaches beyond them.
     let core: Range<Int>
-    /// Where it is interesting.
+    /// The UTC seconds near which compared ranges are placed; a repeated one is drawn more often.
     let points: [Int]
 }
 
 extension Prover {
-    /// One of the zone's changes, and time enough to see both passes of what is compared.
+    /// A window around a clock change that happens on a whole minute and by whole minutes.
     func aroundChange(using dice: inout SeededGenerator) throws(Difference) -> ProofWindow {
         let zone = zones.byMinutes.random(using: &dice)
         let minutely = zone.changes.filter {
@@ -26,6 +26,7 @@ extension Prover {
         return window(in: zone, around: change, unit: 60, reach: 24_000)
     }
 
+    /// A window around a clock change that is not aligned to minutes, with ticks of one second.
     func aroundOddSecond(using dice: inout SeededGenerator) throws(Difference) -> ProofWindow {
         let zone = zones.bySeconds.random(using: &dice)
         guard let change = zone.changes.first else {
@@ -34,6 +35,9 @@ extension Prover {
         return window(in: zone, around: change, unit: 1, reach: 600)
     }
 
+    /// A window that extends to each side of `change` by its shift plus `reach` seconds.
+    ///
+    /// `unit` is the number of seconds in one tick of the window's history.
     private func window(
         in zone: ProofZone,
         around change: ZoneChange,
@@ -43,6 +47,7 @@ extension Prover {
         let second = Int(change.instant.unixSeconds)
         let shift = abs(change.offsetAfter - change.offsetBefore)
         let radius = shift + reach
+        // The reference looks up to three hours (10,800 s) beyond the times that it is asked about.
         let margin = (shift + 12_000) / unit
         let core = second - radius..<second + radius
         let ticks =
@@ -55,10 +60,11 @@ extension Prover {
         )
     }
 
-    /// Some days of any year, now and then the first or last there are.
+    /// A window of a few days, which is sometimes at the start or the end of the supported years.
     func anyDays(using dice: inout SeededGenerator) throws(Difference) -> ProofWindow {
         let zone = zones.all.random(using: &dice)
         let length = Int.random(in: 2...9, using: &dice)
+        // Days count from 1970-01-01, and the supported ones are -2 through 84,005 (2199-12-31).
         let day =
             switch Int.random(in: 0..<8, using: &dice) {
             case 0: -3
@@ -107,7 +113,7 @@ extension Prover {
         }
     }
 
-    /// As many UTC seconds as hold some dozens of fires, at an interesting place.
+    /// A range of UTC seconds near one of the window's points, sized for 10, 25 or 60 fires.
     private func range(
         for cron: ReferenceCron,
         in window: ProofWindow,
@@ -129,6 +135,7 @@ extension Prover {
 extension ProofWindow {
     /// All fires in UTC seconds, in order, without blackouts and jitter.
     func fires(of cron: ReferenceCron, for job: ProofJob, in range: Range<Int>) -> [Int] {
+        // `ticks`, `walls` and `wall` are in ticks of `unit` seconds; the last two are local time.
         let unit = history.unit
         let policy = ReferenceShiftPolicy(job.policy, isInterval: cron.isInterval)
         let ticks = range.lowerBound.floored(by: unit)..<range.upperBound.floored(by: unit) + 1
@@ -159,7 +166,7 @@ extension ProofWindow {
 }
 
 extension ProofJob {
-    /// Whether anything is meant for `day`, in the years there are.
+    /// Whether `day` is in the supported years and selected by `cron` under the job's rule.
     func fires(on day: Int, by cron: ReferenceCron) -> Bool {
         guard ReferenceRule.days.contains(day) else { return false }
         guard let rule else { return cron.selects(day.date) }

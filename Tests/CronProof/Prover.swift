@@ -35,7 +35,7 @@ package enum ProofKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// What is costly to prepare is shared by this many.
+    /// The schedules per batch, which share the data that is costly to prepare.
     static let batchSize = 20
 
     /// How many batches make their share of `schedules`.
@@ -87,7 +87,7 @@ package struct Prover {
         tally.schedules[kind, default: 0] += ProofKind.batchSize
     }
 
-    /// Three rules that matter around `second`, and none as often.
+    /// Three calendar rules for the days around `second`, and three `nil`s for jobs without one.
     func rules(
         around second: Int,
         mayShift: Bool = true,
@@ -105,7 +105,9 @@ package struct Prover {
         return rules
     }
 
-    /// Mostly none; else up to a minute, an hour, or more than counts, in milliseconds.
+    /// A jitter in milliseconds: often none, else up to a minute, an hour or about 55 hours.
+    ///
+    /// The last exceeds the limit of one day that applies to the delay.
     func jitter(using dice: inout SeededGenerator) -> Int {
         let longest = [0, 0, 0, 60_000, 3_600_000, 200_000_000]
         return Int.random(

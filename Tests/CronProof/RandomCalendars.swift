@@ -30,7 +30,7 @@ extension ReferenceRule {
         for place in except.indices where Bool.random(using: &dice) {
             except[place].addPeriods(around: day, using: &dice)
         }
-        // Periods of the days to keep mean nothing.
+        // The periods of an `only` calendar must have no effect, so some are added to check that.
         if Int.random(in: 0..<4, using: &dice) == 0 { only?.addPeriods(around: day, using: &dice) }
         let shifts: [CalendarShift?] = mayShift ? [nil, .next, .previous] : [nil]
         let shift = shifts[Int.random(in: 0..<shifts.count, using: &dice)]
@@ -130,6 +130,7 @@ extension ReferenceDays {
 
     /// As much of `days` as a calendar may name.
     fileprivate static func once(_ days: ClosedRange<Int>) -> Self {
+        // These are the days from 1970-01-01 to 2199-12-31.
         let named = days.clamped(to: 0...84_005)
         return Self(from: named.lowerBound.date, through: named.upperBound.date)
     }

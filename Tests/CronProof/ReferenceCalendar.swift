@@ -21,6 +21,7 @@ struct ReferenceDays {
             (a.month, a.day) <= (b.month, b.day)
         }
         self.text = text(first) == text(last) ? text(first) : "\(text(first))..\(text(last))"
+        // If `last` comes before `first`, the range wraps around the end of the year.
         contains = { date in
             isOrdered(first, last)
                 ? isOrdered(first, date) && isOrdered(date, last)
@@ -139,7 +140,7 @@ final class ReferenceRule {
 
     /// Whether something fires on `day`, if `selects` says on which days it is due.
     ///
-    /// What is due on other days comes here over days that are not allowed, and only over those.
+    /// A fire on another day is shifted here if that day and all days between are not allowed.
     func fires(on day: Int, _ selects: (Int) -> Bool) -> Bool {
         guard allows(day) else { return false }
         if selects(day) { return true }

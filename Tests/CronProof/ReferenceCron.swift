@@ -24,6 +24,7 @@ package struct ReferenceCron {
     var dayOfMonth: ReferenceField
     var month: ReferenceField
     var dayOfWeek: ReferenceField
+    /// Whether a day must match both day fields, rather than either of them.
     var needsBoth: Bool
     /// The year field's text and what it selects.
     var years: (text: String, values: Set<Int>)?
@@ -74,6 +75,7 @@ extension ReferenceCron {
             ? maker.field(.second, using: &dice) : nil
         minute = maker.field(.minute, using: &dice)
         hour = maker.field(.hour, using: &dice)
+        // `stars` is the chance, out of six, that the field is a bare `*`.
         month = maker.field(.month, stars: 4, using: &dice)
         dayOfMonth = maker.field(.dayOfMonth, stars: 3, using: &dice)
         dayOfWeek = maker.field(.dayOfWeek, stars: 3, using: &dice)
@@ -109,7 +111,7 @@ extension ReferenceCron {
         hour = FieldMaker.values(0...23, count: 2, using: &dice)
     }
 
-    /// How the two day fields go together.
+    /// Sets `needsBoth`, which holds if a day field is starred or the weekdays get a `+` prefix.
     private mutating func joinDays(using dice: inout SeededGenerator) {
         needsBoth = dayOfMonth.isStarred || dayOfWeek.isStarred
         if !needsBoth, Int.random(in: 0..<4, using: &dice) == 0 {
@@ -126,7 +128,8 @@ extension ReferenceCron {
         let high = min(low + Int.random(in: 0...6, using: &dice), 2_199)
         let step = Int.random(in: 1...4, using: &dice)
         return switch Int.random(in: 0..<5, using: &dice) {
-        // As if there were no such field, also where 1970 in UTC begins in 1969.
+        // A star selects every year, including 1969, the local year in which some zones reach 1970
+        // UTC.
         case 0: ("*", Set(1_969...2_199))
         case 1: ("\(low)/\(step)", Set(stride(from: low, through: 2_199, by: step)))
         case 2: ("\(low)-\(high)", Set(low...high))

@@ -1,6 +1,6 @@
 // Makes time zone files for tests.
 
-/// Bytes of a TZif file.
+/// Bytes of a TZif file (RFC 8536); `version` is 0, or an ASCII digit such as 0x32 for 2.
 package struct TZifText {
     package var version: UInt8 = 0x32
     package var changes: [(time: Int64, offset: Int32)] = []
@@ -29,6 +29,7 @@ package struct TZifText {
 
     package var bytes: [UInt8] {
         if version == 0 { return header + block(timeSize: 4) }
+        // From version 2 on, a 32-bit block, here without changes, precedes the 64-bit one.
         var empty = self
         empty.changes = []
         return header(of: empty) + empty.block(timeSize: 4) + header + block(timeSize: 8)
@@ -38,6 +39,7 @@ package struct TZifText {
     private var header: [UInt8] { header(of: self) }
 
     private func header(of file: TZifText) -> [UInt8] {
+        // UT indicators, standard indicators, leap seconds, changes, types, abbreviation bytes.
         let counts = [0, 0, 0, file.changes.count, file.changes.count + 1, 4]
         return Array("TZif".utf8) + [version] + [UInt8](repeating: 0, count: 15)
             + counts.flatMap { Self.number(Int64($0), size: 4) }
@@ -48,6 +50,7 @@ package struct TZifText {
         let times = changes.flatMap { Self.number($0.time, size: timeSize) }
         let types = (0..<changes.count).map { UInt8($0 + 1) }
         let offsets = [initialOffset] + changes.map(\.offset)
+        // A type is its offset, a summer time flag, and the index of its abbreviation.
         return times + types + offsets.flatMap { Self.number(Int64($0), size: 4) + [0, 0] }
             + Array("ODD\0".utf8)
     }

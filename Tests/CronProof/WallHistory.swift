@@ -42,6 +42,7 @@ struct WallHistory {
         case .both:
             return shown
         case .first:
+            // Passes more than `longestShift` apart are not repetitions, so each of them fires.
             return shown.indices.filter { $0 == 0 || shown[$0] - shown[$0 - 1] > longestShift }
                 .map { shown[$0] }
         case .last:
@@ -52,7 +53,9 @@ struct WallHistory {
         }
     }
 
-    /// The fewest whole minutes after a skipped time.
+    /// The tick at which the skipped time `wall` is made up, or none if the gap is too long.
+    ///
+    /// That is the first existing wall time that lies a whole number of minutes after `wall`.
     private func madeUp(_ wall: Int, unlessLongerThan longestShift: Int) -> [Int] {
         guard wall > lowest, wall < lowest + passes.count else { return [] }
         var (start, end) = (wall, wall)
@@ -64,7 +67,9 @@ struct WallHistory {
         return passes(of: later).prefix(1).map(\.self)
     }
 
-    /// The wall times that can fire at one of `ticks`: what they show, and gaps before.
+    /// The wall times that can fire at one of `ticks`.
+    ///
+    /// These are the times shown, and the three hours before, which may be made up after a gap.
     func wallsThatMatter(for ticks: Range<Int>) -> ClosedRange<Int> {
         let seen = walls[(ticks.lowerBound - self.ticks.lowerBound)...].prefix(ticks.count)
         return (seen.min() ?? 0) - 3 * 3_600 / unit...(seen.max() ?? 0)

@@ -203,6 +203,7 @@ import Vocabulary
             # MAILTO=x
             0 7 * * * /opt/g
             """
+        // Column headings, disabled lines and comments before a blank line describe no job.
         let found = try plan(text).manifests.map { $0["spec"]?["description"]?.string }
         #expect(
             found == [nil, "Nightly backup", "mails the invoices to everybody", nil, nil, nil, nil]
@@ -210,6 +211,7 @@ import Vocabulary
     }
 
     @Test func `a corrupt line is refused alone, and a byte order mark is ignored`() throws {
+        // 0xFC is "ü" in Latin-1, and is not valid UTF-8.
         let bytes =
             Array("\u{FEFF}MAILTO=ops\r\n0 1 * * * /opt/M".utf8) + [0xFC] + Array("ller\r\n".utf8)
         let more = Array("0 2 * * * /opt/a\r\n\u{FEFF}0 3 * * * /opt/b\r\n".utf8)
@@ -232,7 +234,8 @@ import Vocabulary
         let many = (0..<2_000).map { "0 1 * * * /opt/report.sh shop\($0)" }.joined(separator: "\n")
         let names = Set(try plan(many).manifests.compactMap { $0["name"]?.string })
         #expect(names.count == 2_000 && names.contains("opt-report-shop1999"))
-        // Each variable is copied for 253 jobs at most, as no job can have more.
+        // A job can have 256 variables, of which cron sets 3. Job N has N variables above it, so
+        // all jobs after the 253rd are refused.
         let mixed = (0..<2_000).map { "V\($0)=x\n0 1 * * * /opt/a\($0)" }.joined(separator: "\n")
         let plan = try plan(mixed)
         #expect(plan.manifests.count == 253 && plan.refusedCount == 1_747)

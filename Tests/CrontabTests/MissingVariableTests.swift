@@ -16,11 +16,13 @@ import Testing
         let refusal = CrontabFile.Content.refused(
             "it uses DIR, whose assignment above was refused; fix that line"
         )
+        // An assignment is refused if it is not UTF-8 or too long, even after a valid one.
         let inLatin1 = Array("DIR=/srv/caf".utf8) + [0xE9]
         let tooLong = Array(("DIR=/tmp\nDIR=" + String(repeating: "x", count: 1 << 18)).utf8)
         #expect(try last(inLatin1 + command) == refusal)
         #expect(try last(tooLong + command) == refusal)
         #expect(try last(inLatin1 + "\nDIR=/tmp".utf8 + command) != refusal)
+        // The variable `ROTA_X` is not passed on, but a command that does not use it is accepted.
         #expect(try environment("ROTA_X=1\n@daily /opt/other") == [:])
     }
 

@@ -3,6 +3,10 @@ import Testing
 @testable import Crontab
 
 @Suite struct OutputRedirectionTests {
+    /// Each row has a line, and its command without the redirection, or `nil` if that must stay.
+    ///
+    /// Standard output's redirection is removed if it goes to /dev/null or appends to a log: a
+    /// `.log` file, or one that also gets the errors. `>` may be there to empty or produce a file.
     @Test(
         arguments: [
             ("job >/dev/null 2>&1", "job"), ("job -n 5 >> /var/log/a.log", "job -n 5"),

@@ -9,6 +9,8 @@ import Testing
     }
 
     @Test func `ends the command also with an accent on it, as under cron`() throws {
+        // U+0301 combines with the character before it, and U+0600 with the one after it. Swift
+        // sees one `Character` in each case, whereas cron reads bytes.
         #expect(try entry("cat%\u{301}x")?.command == "cat")
         #expect(try entry("cat%\u{301}x")?.input == "\u{301}x\n")
         #expect(try entry("echo \\%\u{301}")?.command == "echo %\u{301}")

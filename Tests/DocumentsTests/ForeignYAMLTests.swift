@@ -8,6 +8,7 @@ import Vocabulary
     }
 
     @Test func `merges with << so that own keys win, then the earlier mapping`() throws {
+        // Of the two own keys `z`, the last one wins.
         let text = "- &a {x: 1, y: 1, z: 1}\n- &b {y: 2, w: 2}\n- {x: 0, <<: [*a, *b], z: 9, z: 0}"
         #expect(try read(text)[0].array?.last == ["x": 0, "y": 1, "z": 0, "w": 2])
     }

@@ -49,7 +49,7 @@ import Vocabulary
         }
     }
 
-    /// What is in stores and digests was written by Foundation once.
+    /// Existing stores and digests contain JSON that Foundation wrote, so the bytes must match.
     @Test(.tags(.randomized)) func `is the same that Foundation writes, byte by byte`() throws {
         let plain = JSONEncoder()
         plain.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -65,7 +65,7 @@ import Vocabulary
             (0..<0xA0).compactMap { UnicodeScalar($0).map(String.init) }
             + ["\u{2028}", "\u{FEFF}", "\u{FFFF}", "e\u{301}", "é", "👩‍👩‍👧", "Z", "ｚ", "zz"]
         try expectSame(.array(texts.map { .string($0) }), "texts")
-        // Two names that are equal as text are one.
+        // Canonically equivalent strings, such as the two forms of `é`, become one key.
         var names: [String: Value] = [:]
         for text in texts { names[text] = .null }
         try expectSame(.object(names), "names")

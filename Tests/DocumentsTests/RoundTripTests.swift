@@ -8,6 +8,7 @@ import Vocabulary
         #expect(JSON.bytes(.number(-0.0)) == JSON.bytes(.number(0)))
     }
 
+    /// The writer marks a key as long above 1,000; YAML requires that above 1,024 characters.
     @Test(arguments: [900, 1_000, 1_001, 1_024, 1_025, 5_000], ["k", "é", "\u{1}"])
     func `as YAML is read back, however long its keys are`(count: Int, letter: String) throws {
         let key = String(repeating: letter, count: count)
@@ -19,6 +20,7 @@ import Vocabulary
 
 @Suite struct `A text of several lines in YAML` {
     @Test(arguments: [
+        // After `|`, `+` keeps all final newlines, `-` keeps none, and 2 is the indentation.
         ("a\n \nb \n", "|\n  a\n   \n  b \n"), ("a\n\n", "|+\n  a\n\n"),
         (" a\n\tb", "|2-\n   a\n  \tb\n"), ("\n", "|2+\n\n"),
         ("a\r\nb\n", #""a\U0000000D\nb\n"\#n"#),

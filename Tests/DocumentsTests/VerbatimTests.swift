@@ -14,6 +14,7 @@ import Vocabulary
         let value = try kept(#"{"payload": 1.50, "items": [{"payload": \#(text) }]}"#)
         let wanted = #"{"items":[{"payload":\#(text)}],"payload":1.5}"#
         #expect(JSON.bytes(value) == Array(wanted.utf8))
+        // Its portable form must also be valid for the ordinary parser.
         #expect(JSON.parseIfValid(JSON.bytes(try #require(JSON.portable(text)))) != nil)
     }
 

@@ -119,6 +119,7 @@ import Vocabulary
         let steps = (0..<100).map { String(repeating: " ", count: $0) + "a:\n" }.joined()
         #expect(problem(in: steps) == .tooDeep(limit: 64))
         #expect(
+            // The list itself counts too, which makes one value more than the limit.
             problem(in: String(repeating: "- 1\n", count: 1 << 19))
                 == .tooManyValues(limit: 1 << 19)
         )

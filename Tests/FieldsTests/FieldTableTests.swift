@@ -122,6 +122,7 @@ private struct Car: Document, Equatable {
         func read(_ value: Value) -> Car? {
             Car.format.read(value, DocumentLocation("#", in: DecodingContext()))
         }
+        // An invalid optional field keeps its default; an invalid required one yields no document.
         #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
         #expect(read(["name": 7, "rent": 1]) == nil)
         #expect(read(["name": "a", "rent": 0]) == nil)
@@ -144,6 +145,7 @@ private struct Car: Document, Equatable {
             "paint": "gold", "cylinders": "six",
         ]
         let car = Car(name: "longer than eight", drivers: ["a", "b", "c"], seats: 50)
+        // Values beyond the bounds are kept; unknown fields and unreadable values are ignored.
         #expect(Car(lenient: stored) == car)
         #expect(Car(lenient: "no mapping") == Car())
     }
@@ -160,6 +162,7 @@ private struct Car: Document, Equatable {
         let table = Engine.table.without([\.warmUp]).requiring([\.cylinders])
         let reading = DecodingContext()
         _ = table.format.read(["warm_up": "5s"], DocumentLocation("#", in: reading))
+        // `warm_up` is no longer a field, and `cylinders` is now missing.
         #expect(reading.errors.map(\.pointer) == ["#/warm_up", "#/cylinders"])
     }
 }

@@ -43,7 +43,7 @@ package enum Fault: String, CaseIterable, Sendable {
     case kills
     /// Nodes leave in good order, and some come back.
     case leave
-    /// Nodes say other things of themselves.
+    /// Nodes change the metadata that they advertise.
     case words
     /// Many commits at once, large ones among them.
     case burst

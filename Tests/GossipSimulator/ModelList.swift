@@ -3,7 +3,7 @@
 package import Gossip
 package import Vocabulary
 
-/// A copy of the list, by the rules a real copy has; as good for the store's own.
+/// A job list that follows the rules of a real replica; it also serves as the store's list.
 package struct ModelList {
     package private(set) var log: [ChangeBatch] = []
     package private(set) var records: [ObjectKey: ObjectRecord] = [:]
@@ -21,7 +21,9 @@ package struct ModelList {
 
     package init() {}
 
-    /// Applies what follows, skips what is known, and stops at what does not fit.
+    /// Applies new batches, skips known ones, and stops at one that does not continue the list.
+    ///
+    /// With `asTruth`, the batches are accepted even if they are in ``refused``.
     package mutating func apply(
         _ batches: [ChangeBatch],
         asTruth: Bool = false
@@ -64,7 +66,9 @@ package struct ModelList {
         floor = position.revision
     }
 
-    /// The batch that a store in this state would commit next.
+    /// The batch that a store in this state would commit next, with a body of `body` bytes.
+    ///
+    /// The batches edit seven jobs in turn, and every eleventh one is a deletion.
     package func next(body: Int, epoch: UInt32 = 1) -> ChangeBatch {
         let revision = Revision(epoch: epoch, sequence: position.revision.sequence + 1)
         let name = "job-\(revision.sequence % 7)"

@@ -14,7 +14,7 @@ package struct NetworkConditions: Equatable, Sendable {
     package var isStreamLost: Bool
     /// Longer packets vanish.
     package var longest: Int
-    /// Each direction of each pair takes a time of its own more, up to this, in microseconds.
+    /// The most extra latency, in microseconds, that each direction of each pair has of its own.
     package var spread: Int
     /// The share of directions that lose half of what they carry.
     package var badLinks: Double
@@ -51,6 +51,7 @@ package struct Link: Hashable, Sendable {
     /// The same number for the same direction under the same seed, evenly spread below 1.
     func randomFraction(_ seed: UInt64) -> Double {
         let mixed = SeededGenerator.mixed(seed ^ UInt64(from) << 32 ^ UInt64(to))
+        // The top 53 bits are as many as a `Double` holds exactly.
         return Double(mixed >> 11) / Double(UInt64(1) << 53)
     }
 }

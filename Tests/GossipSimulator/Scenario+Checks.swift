@@ -10,6 +10,7 @@ extension Scenario {
     func checkBounds() {
         for node in cluster.live {
             let gauges = node.machine.gauges
+            // At most one update is queued for each member, and one for the node itself.
             if gauges.broadcasts > gauges.members + 1 { report("\(node.name): \(gauges)") }
             if gauges.exchanges > Self.exchangeLimit { report("\(node.name): \(gauges)") }
             if gauges.members > 2 * cluster.nodes.count { report("\(node.name): \(gauges)") }
@@ -19,6 +20,8 @@ extension Scenario {
 
     /// After faults: nothing changes any more, and there is little traffic.
     func checkQuiet() {
+        // Let the cluster settle, and then measure for eight seconds. A node may average up to 4.5
+        // packets and 500 bytes a second, including what encryption adds.
         cluster.run(for: .seconds(5))
         let (packets, bytes) = (cluster.packets, cluster.bytes)
         let versions = cluster.live.map { $0.machine.members.map(\.version) }
@@ -72,6 +75,7 @@ extension Scenario {
             let target = cluster.nodes[kill.target]
             let sender = cluster.nodes[kill.sender]
             let count = target.delivered.count { $0 == .kill(kill.order) }
+            // `life` changes with a restart, and a node that has restarted is not checked.
             if count > 1, target.life == kill.targetLife {
                 report("\(kill.order.run) was delivered \(count) times")
             }

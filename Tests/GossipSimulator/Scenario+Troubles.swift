@@ -27,6 +27,7 @@ extension Scenario {
         case .crash, .disk, .move, .leave: stopProcess(fault)
         case .stall, .starve: slow(fault)
         case .clock:
+            // Only the node that `prepare` gave a wrong clock has a drift.
             guard happens(oneIn: 8), let node = cluster.nodes.first(where: { $0.drift != 0 })
             else { return }
             node.clockOffset = .milliseconds(draw(-900...900))
@@ -81,13 +82,14 @@ extension Scenario {
 
     private func stopProcess(_ fault: Fault) {
         guard happens(oneIn: 4), let node = anyLive() else { return }
-        // The first two are those whose addresses everybody starts with.
+        // Nodes 0 and 1 are everybody's contacts, so they never move. Clones are never stopped.
         guard fault != .move || node.index > 1, node.index < originalCount else { return }
         if fault == .leave {
             cluster.sendEvent(.leave, on: node.index)
         } else {
             cluster.crash(node.index)
         }
+        // One node in four gets no scheduled restart.
         guard !happens(oneIn: 4) else { return }
         let address = PeerAddress("10.0.1.\(draw(0...9_999)):7946")
         let isFree = cluster.place(at: address) == nil
@@ -178,6 +180,7 @@ extension Scenario {
             cluster.crash(index)
         }
         for index in 0..<originalCount where !cluster.nodes[index].isUp {
+            // The two contacts always restart, and any other node in two cases of three.
             guard index < 2 || !happens(oneIn: 3) else { continue }
             cluster.restart(
                 index,

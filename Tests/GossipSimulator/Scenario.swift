@@ -33,7 +33,7 @@ package final class Scenario {
     let originalCount: Int
     var chance: SeededGenerator
     var kills: [Kill] = []
-    /// What ends a fault, by the round at whose beginning it is done.
+    /// The actions that end faults, by the round at whose beginning they are performed.
     var scheduledRepairs: [Int: [() -> Void]] = [:]
     var round = 0
     var isLossHigh = false
@@ -52,6 +52,7 @@ package final class Scenario {
     ///   - faults: Which troubles; otherwise drawn.
     package init(seed: UInt64, nodes: Int? = nil, faults: [Fault]? = nil) {
         var chance = SeededGenerator(seed: seed ^ 0x05CE_0A21_05CE_0A21)
+        // One cluster in ten is large, and each fault is chosen with a probability of one in four.
         let isLarge = Int.random(in: 0..<10, using: &chance) == 0
         let count = Int.random(in: isLarge ? 13...40 : 2...12, using: &chance)
         let drawn = Fault.allCases.filter { _ in Int.random(in: 0..<4, using: &chance) == 0 }
@@ -119,6 +120,9 @@ package final class Scenario {
         cluster.violations.append(violation)
     }
 
+    /// In every other round on average, commits one change or a burst of them.
+    ///
+    /// A change is committed without an announcement one time in six, or if no node can write.
     private func commitSome() {
         guard cluster.isStoreUp, happens(oneIn: 2) else { return }
         let isBurst = faults.contains(.burst) && happens(oneIn: 5)

@@ -11,6 +11,7 @@ package final class SimulatedNode {
         case bytes([UInt8], from: PeerAddress)
         case apply([ChangeBatch])
         case request(UInt64, StreamRequest, from: Int, life: Int)
+        /// The periodic turn at which it may read the store's change log.
         case tail
         /// The store responded to a request from gossip.
         case catchUp
@@ -40,7 +41,7 @@ package final class SimulatedNode {
     package internal(set) var notes: [GossipNotice] = []
     /// Frozen until then: nothing is handled.
     package var frozenUntil: MonotonicInstant?
-    /// How long handling one event takes, beyond none at all.
+    /// How long the node is busy with each item that it handles.
     package var serviceTime = Duration.zero
     /// It sends what an older release does not know.
     package var isNewer = false
@@ -59,7 +60,7 @@ package final class SimulatedNode {
     var inbox: [Item] = []
     var isResumePlanned = false
     var behindSince: MonotonicInstant?
-    /// For how many turns of its tailer it has known nobody.
+    /// The number of consecutive `tail` items at which it knew no other member.
     var isolatedTurns = 0
     var sent = 0
     /// How often in a row it asked to be woken at once, and when last.
@@ -75,7 +76,7 @@ package final class SimulatedNode {
         self.machine = machine
     }
 
-    /// Until when it handles nothing; `nil` if it does.
+    /// Until when it is frozen or busy; `nil` if it is neither at `time`.
     func away(at time: MonotonicInstant) -> MonotonicInstant? {
         let until = [frozenUntil, busyUntil].compactMap(\.self).max()
         guard let until, until > time else { return nil }

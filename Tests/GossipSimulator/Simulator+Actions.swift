@@ -114,7 +114,7 @@ extension Simulator {
 
     private static let tailers = 3
     private static let lagTimeout = Duration.seconds(1)
-    /// In turns of its tailer.
+    /// How many calls of `tail` a node spends without peers before it looks for them in the store.
     private static let isolatedTurnLimit = 20
 
     /// Tailers read the store's log at once; others once they have been behind for a second.
@@ -122,6 +122,7 @@ extension Simulator {
         let period = nodes.count > 100 ? Duration.seconds(2) : .milliseconds(300)
         add(.tail, to: node, at: time.advanced(by: period))
         findOthersInStore(node)
+        // Only partition 0 reaches the store.
         guard isStoreUp, node.partitionID == 0, node.list.position != store.position else {
             node.behindSince = nil
             return

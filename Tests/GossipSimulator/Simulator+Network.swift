@@ -13,7 +13,8 @@ extension Simulator {
         packets += 1
         bytes += packet.count
         node.sent += 1
-        // A later release: a frame that may be skipped, and now and then one that may not.
+        // A later release adds unknown frames, each a code, a length and a body. A receiver skips
+        // such a frame, unless its code has the bit 0x80, which makes the packet unreadable.
         if node.isNewer { packet += [0x7E, 3, 1, 2, 3] }
         if node.criticalEvery > 0, node.sent % node.criticalEvery == 0 { packet += [0x80, 0] }
         addToTrace(packet)
@@ -38,13 +39,14 @@ extension Simulator {
 
     private func isLost(on link: Link) -> Bool {
         var loss = conditions.loss
+        // `~seed` makes the choice of bad links independent of the links' extra latency.
         if conditions.badLinks > 0, link.randomFraction(~seed) < conditions.badLinks {
             loss = max(loss, 0.5)
         }
         return loss > 0 && Double.random(in: 0..<1, using: &chance) < loss
     }
 
-    /// Takes eight bytes at a time into the trace, and when they were sent.
+    /// Mixes the current time and `packet`, eight bytes at a time, into the hash `trace`.
     private func addToTrace(_ packet: [UInt8]) {
         var word: UInt64 = UInt64(bitPattern: time.nanoseconds)
         var count = 0
@@ -65,7 +67,7 @@ extension Simulator {
         return place
     }
 
-    /// The node that a stream to `address` reaches: that takes both directions.
+    /// The node that a stream to `address` reaches, which needs a link in both directions.
     private func partner(at address: PeerAddress, of node: SimulatedNode) -> Int? {
         guard let place = place(of: address, from: node), !conditions.isStreamLost,
             cuts.isEmpty || !cuts.contains(Link(from: place, to: node.index))

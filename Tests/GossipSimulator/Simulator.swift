@@ -233,6 +233,7 @@ package final class Simulator {
             node.hasLeft = true
             crash(node.index)
         case .wake(let due):
+            // A machine that keeps asking to be woken at once would stop virtual time.
             node.immediateWakeUps =
                 due <= time && node.lastImmediateWakeUp == time ? node.immediateWakeUps + 1 : 0
             node.lastImmediateWakeUp = time
@@ -244,6 +245,9 @@ package final class Simulator {
         }
     }
 
+    /// Counts the running members that `node` considers failed; not done above 100 nodes.
+    ///
+    /// Such a failure is also false if no injected fault, freeze or partition explains it.
     private func countFalseFailures(on node: SimulatedNode) {
         guard nodes.count <= 100 else { return }
         let failed = node.machine.members.filter { $0.state == .failed }

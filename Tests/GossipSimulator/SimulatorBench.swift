@@ -89,6 +89,7 @@ package enum SimulatorBench {
             }
             eventQueue.add((entry.node, 0, next), at: due + Int64(chance.next() % 500_000_000))
         }
+        // Using `sum` keeps the optimizer from removing the copies.
         precondition(sum >= 0)
     }
 }

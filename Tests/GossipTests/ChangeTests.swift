@@ -15,7 +15,8 @@ import Vocabulary
             cluster.run(for: .milliseconds(20))
             missed += cluster.nodes.count { $0.list.position != cluster.store.position }
         }
-        // A push may miss a member by chance; the announcements that follow repair that.
+        // A push may miss a member by chance, here in at most 20 of 40 × 20 checks; the
+        // announcements that follow repair that.
         #expect(missed <= 20)
         cluster.run(for: .seconds(1))
         #expect(cluster.areListsEqual)
@@ -49,6 +50,7 @@ import Vocabulary
                 if round == 30 { cluster.crash(5) }
                 if round == 45 { cluster.restart(5, keepsList: seed % 2 == 0) }
                 let isLarge = Int.random(in: 0..<10, using: &chance) == 0
+                // Only members 0 to 4 write, because 5 crashes and 6 is cut off.
                 let writer = Int.random(in: 0..<5, using: &chance)
                 cluster.commit(on: writer, body: isLarge ? 5_000 : 100)
                 cluster.run(for: .milliseconds(100))
@@ -191,7 +193,8 @@ import Vocabulary
         let cluster = Simulator(4, seed: 9)
         cluster.startAll()
         cluster.run(for: .seconds(5))
-        // The head of what a member never got rides on its probes, but nobody answers a stream.
+        // The push is lost. Probes later reveal the newer position, but every fetch from a member
+        // fails, so each of the others asks the store once.
         cluster.conditions.isStreamLost = true
         cluster.conditions.loss = 1
         cluster.commit(on: 0)
@@ -236,6 +239,7 @@ import Vocabulary
         #expect(node.list.position.revision < poison)
         #expect(cluster.state(of: 3, seenBy: 0) == .alive)
         cluster.isStoreUp = true
+        // The interval between requests grows to at most 60 seconds.
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(70))
         #expect(took != nil)
         cluster.commit(on: 1)
@@ -277,6 +281,7 @@ import Vocabulary
         }
         #expect(seen(.seconds(3_600)).contains(behind))
         #expect(!seen(.seconds(10)).contains(behind))
+        // These are members 1 and 2; member 0 does not list itself.
         #expect(seen(.seconds(10)).count == 2)
     }
 }

@@ -20,6 +20,7 @@ import Vocabulary
     @Test func `of an unknown kind are skipped, unless they are critical`() throws {
         let known = Samples.frames[0]
         let bytes = PacketCodec.encode([known])
+        // A frame is a kind, a length and a body. A kind with the high bit set is critical.
         #expect(try PacketCodec.decode(bytes + [0x7E, 3, 1, 2, 3]) == [known])
         let error = #expect(throws: UnreadableValue.self) {
             try PacketCodec.decode(bytes + [0x80, 0])
@@ -29,6 +30,7 @@ import Vocabulary
 
     @Test func `of another wire version are refused with an explanation`() {
         let error = #expect(throws: UnreadableValue.self) {
+            // The first byte is the wire version.
             try PacketCodec.decode([9, 1, 0])
         }
         #expect(
@@ -95,7 +97,7 @@ import Vocabulary
             if round % 4 == 0 {
                 let length = Int.random(in: 0..<300, using: &chance)
                 bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &chance) }
-                if !bytes.isEmpty { bytes[0] = 1 }
+                if !bytes.isEmpty { bytes[0] = 1 }  // A valid wire version.
             } else {
                 bytes = real[round % real.count]
                 for _ in 0..<Int.random(in: 1...6, using: &chance) {
@@ -137,6 +139,7 @@ import Vocabulary
         cluster.run(for: .seconds(1))
         let after = cluster.nodes[1].machine.members.first { $0.name == NodeName("n0") }
         #expect(after?.flags == .draining)
+        // The incarnations have run out, so n0 has raised its boot epoch from the initial 1,000.
         #expect(after?.version == MemberVersion(bootEpoch: 1_001, incarnation: 0, state: .alive))
     }
 

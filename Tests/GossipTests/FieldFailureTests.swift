@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// What has gone wrong in other gossip systems; the comment of each test says what.
+/// Failures of other gossip systems, each described after "Elsewhere:" in the comment of its test.
 @Suite struct `Failures seen in other gossip systems` {
     private let stranger = PeerAddress("10.9.9.9:7946")
 
@@ -42,7 +42,7 @@ import Vocabulary
     /// Elsewhere: an isolated node never returns, since nobody dials the forgotten.
     @Test func `a member forgotten after three days is still dialled, and rejoins`() {
         var tuning = GossipTuning()
-        tuning.failedRetention = .seconds(90)
+        tuning.failedRetention = .seconds(90)  // Shortened from the default of three days.
         let cluster = Simulator(3, seed: 2, seeds: 1, tuning: tuning)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -102,6 +102,7 @@ import Vocabulary
         cluster.run(for: .seconds(30))
         for index in 0..<5 {
             #expect(cluster.member(5, seenBy: index) == nil)
+            // An incarnation of 0 shows that no member has had to refute a suspicion.
             #expect(cluster.nodes[index].machine.members.allSatisfy { $0.incarnation == 0 })
         }
     }
@@ -226,6 +227,7 @@ import Vocabulary
 
     /// Elsewhere: a cloned machine makes its name flap for ever.
     @Test func `of two processes with one name, one remains without flapping`() {
+        // The copy's boot epoch is below, equal to or above the original's, which is 1,000.
         for epoch in [999, 1_000, 1_001] as [UInt64] {
             let cluster = joined(4, seed: 11)
             cluster.add(NodeName("n1"), at: PeerAddress("10.0.2.1:7946"), bootEpoch: epoch)

@@ -48,6 +48,7 @@ import Vocabulary
         for seed in 1...3 as ClosedRange<UInt64> {
             let cluster = joined(seed)
             for _ in 0..<20 {
+                // Every sixth member, up to 42, is frozen for four seconds out of six.
                 for index in 0..<8 { cluster.freeze(index * 6, for: .seconds(4)) }
                 cluster.run(for: .seconds(6))
             }
@@ -61,8 +62,8 @@ import Vocabulary
 
     @Test(.tags(.randomized))
     func `split in half converge within five seconds after the partition heals`() {
-        // At any time: members that started together must not all search for peers at the same
-        // moment.
+        // The partition's length varies, because members that started together must not all search
+        // for peers at the same moment.
         for (place, seconds) in [120, 21, 23, 25, 27, 29].enumerated() {
             let cluster = joined(UInt64(place + 1))
             for index in 25..<50 { cluster.nodes[index].partitionID = 1 }

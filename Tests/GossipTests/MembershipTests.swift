@@ -88,6 +88,7 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(5))
         cluster.crash(3)
+        // The peers know it by the boot epoch 1,000, which it has to exceed to be readmitted.
         cluster.nodes[3].bootEpoch = 10
         cluster.restart(3, keepsList: true)
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(5))
@@ -123,7 +124,7 @@ import Vocabulary
         }
     }
 
-    /// Those that started together must not call on the others together, every ten seconds.
+    /// Members that started together must not redial in step, which could delay healing for 10 s.
     @Test(.tags(.randomized))
     func `split two and two converges soon, whenever the partition heals`() {
         for seed in 1...8 as ClosedRange<UInt64> {
@@ -165,6 +166,7 @@ import Vocabulary
         }
         cluster.run(for: .seconds(30))
         cluster.restart(3, keepsList: true, contacts: [])
+        // The seed has no contacts, so it is found only when the others redial its address.
         let took = cluster.run(until: { $0.areViewsEqual }, atMost: .seconds(13))
         #expect(took != nil)
     }
@@ -190,6 +192,7 @@ import Vocabulary
         cluster.run(for: .seconds(5))
         for index in 3...4 { cluster.freeze(index, for: .seconds(60)) }
         cluster.run(for: .seconds(50))
+        // These are n3, which is ephemeral, and n4, which is forgotten only after a graceful stop.
         let silent = cluster.nodes[0].machine.members.suffix(2)
         #expect(silent.map(\.state) == [.left, .failed])
         #expect(silent.map(\.isHidden) == [true, false])
@@ -206,6 +209,7 @@ import Vocabulary
         cluster.cut(2, 3)
         cluster.run(for: .seconds(30))
         #expect(cluster.areViewsEqual)
+        // A suspected member would have raised its incarnation to refute the suspicion.
         #expect(cluster.nodes.allSatisfy { $0.machine.members.allSatisfy { $0.incarnation == 0 } })
     }
 
@@ -218,6 +222,7 @@ import Vocabulary
         cluster.run(for: .seconds(15))
         guard let stale = before else { return #expect(Bool(false), "n3 was never seen") }
         var machine = cluster.nodes[0].machine
+        // A peer, n9, sends the outdated view of n3, and must be told that n3 has failed.
         let claim = Frame.statement(Statement(stale, by: NodeName("n9")))
         let address = PeerAddress("10.0.0.9:7946")
         let actions = machine.handle(.packet([claim], from: address), at: cluster.time)
@@ -301,6 +306,7 @@ import Vocabulary
                 .first { $0.name == cluster.nodes[index].name }?.clockOffset
         }
         func isAbout(_ offset: Duration?, _ milliseconds: Int64) -> Bool {
+            // A missing offset counts as 9 s, which matches none of the expected values.
             abs((offset ?? .seconds(9)).milliseconds - milliseconds) <= 2
         }
         #expect(isAbout(seen(2, by: 0), 700))

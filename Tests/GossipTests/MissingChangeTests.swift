@@ -65,6 +65,7 @@ import Vocabulary
             .packets([stranger] + packets + [packets[0]]),
             at: cluster.time
         )
+        // The stranger is ignored, and the repeated request is answered once.
         let supplies = actions.filter { if case .supply = $0 { true } else { false } }
         #expect(supplies == [.supply(after: after, to: peers.map(\.address))])
     }
@@ -82,7 +83,7 @@ import Vocabulary
         }
         var given: [ChangeBatch] = []
         for case .requestedBatch(let batch) in packets.joined() { given.append(batch) }
-        // The one that fits no packet ends it: what comes after does not follow.
+        // Batch 30 fits in no packet, and the later ones are useless without it.
         #expect(given == Array(log[..<30]))
         let ends = packets.map { if case .endOfBatches? = $0.last { true } else { false } }
         #expect(ends == Array(repeating: false, count: packets.count - 1) + [true])
@@ -141,7 +142,7 @@ import Vocabulary
         _ = machine.handle(announcement(head, peers[1]), at: now)
         let asked = nextRequest(of: &machine, &now)
         let source = try #require(peers.first { $0.address == asked.from })
-        // It has lost what it announced, as after the end of its process.
+        // The peer answers without any batches, as if it had lost them in a restart.
         let sender = Sender(
             name: source.name,
             bootEpoch: source.bootEpoch,
@@ -171,7 +172,7 @@ import Vocabulary
 }
 
 @Suite struct `Pushes` {
-    /// By chance alone one of fifty would miss every fifth change or so.
+    /// With purely random targets, about every fifth change would miss one of the 50 members.
     @Test(.tags(.randomized))
     func `reach every member when no packet is lost`() {
         let cluster = Simulator(50, seed: 21)

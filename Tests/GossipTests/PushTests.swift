@@ -36,7 +36,7 @@ private struct Publisher {
             let statement = Statement(Simulator.member(name, address, bootEpoch: 5), by: name)
             handleEvent(.packet([.statement(statement)], from: address))
         }
-        // Probes are not what this is about: nobody answers, and within this time nobody is failed.
+        // Nobody answers probes here, but no member is declared failed within this time.
         advance(by: .milliseconds(50))
         sent = []
     }
@@ -117,7 +117,7 @@ extension Publisher.Sent {
         var publisher = Publisher()
         let before = publisher.now
         let batch = publisher.publish(body: 150)
-        // What is due now is carried out now, be it by a wake.
+        // This fires the alarms that are already due, without letting time pass.
         publisher.advance(by: .zero)
         let pushes = publisher.pushes
         #expect(pushes.allSatisfy { $0.batches == [batch] && $0.at == before })
@@ -139,9 +139,11 @@ extension Publisher.Sent {
             #expect(addresses.contains(PeerAddress("10.0.0.1:1")), "n1 comes after me")
             others.formUnion(addresses)
         }
+        // Twenty rounds of random choices reach most of the 19 other members.
         #expect(others.count > 15)
     }
 
+    // `body` is in bytes. A change above `payloadLimit` (1,024) is announced instead of pushed.
     @Test(arguments: [(10, 150), (100, 150), (1_000, 150), (30, 1_100), (40, 700), (3, 20_000)])
     func `in a burst are batched into packets, and all are announced`(
         count: Int,
@@ -164,7 +166,8 @@ extension Publisher.Sent {
                 #expect(PacketCodec.size(of: .batch(batch)) <= publisher.tuning.payloadLimit)
             }
         }
-        // Nobody pushes without end: a packet costs each of its receivers as much as it costs us.
+        // The bytes pushed to one member at once are limited. `pushLimit` counts only the batches,
+        // so 100 bytes are allowed for the rest of the packets.
         var bytesPerWindow: [MonotonicInstant: Int] = [:]
         let first = publisher.pushes.first?.address
         for push in publisher.pushes where push.address == first {
@@ -173,6 +176,7 @@ extension Publisher.Sent {
         #expect(bytesPerWindow.values.allSatisfy { $0 <= publisher.tuning.pushLimit + 100 })
         let moments = Set(publisher.pushes.map(\.at)).count
         let span = Duration.microseconds(100) * count
+        // There is at most one push per `pushWindow`, plus one at each end of the burst.
         #expect(moments <= 2 + Int(span / publisher.tuning.pushWindow))
         // The end of the burst has reached several members, by a push or by an announcement.
         let head = publisher.list.position.revision
@@ -187,6 +191,7 @@ extension Publisher.Sent {
             publisher.advance(by: .milliseconds(number % 5 == 4 ? 20 : 9))
         }
         let moments = Set(publisher.pushes.map(\.at)).count
+        // Without batching, there would be one push for each change.
         #expect(moments < count * 2 / 3)
     }
 

@@ -35,7 +35,7 @@ import Testing
         let answer = try await client.send(HTTPCall(url: server.url, identity: identity))
         #expect(answer.status == 200)
         #expect(String(decoding: answer.body, as: UTF8.self).contains("TLSv1"))
-        // Nobody else gets to use it.
+        // A call without this identity must not reuse the trusted connection.
         guard case .notTrusted = await problem(HTTPIdentity()) else {
             Issue.record("a stranger's server was trusted")
             return

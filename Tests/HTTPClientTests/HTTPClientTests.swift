@@ -97,6 +97,7 @@ import Testing
                 let url = "http://host\(number).localhost:\(quick.port)/"
                 _ = try await client.send(HTTPCall(url: url, proxy: .none))
             }
+            // The client keeps at most 128 idle connections, besides the one that was just in use.
             #expect(try (100...129).contains(connections(to: quick.port).count))
         }
     }
@@ -198,7 +199,7 @@ import Testing
             .timedOut(after: .milliseconds(100)),
             HTTPCall(url: server.url + "/slow", timeout: .milliseconds(100))
         )
-        // On a connection that was kept: what was sent may have been done.
+        // On a reused connection the request was sent, so this is no timeout of connecting.
         _ = try await client.send(HTTPCall(url: server.url))
         await expect(
             .timedOut(after: .milliseconds(200)),

@@ -9,7 +9,7 @@ import Testing
         let cases: [([String: String], String, String?)] = [
             (["http_proxy": "p"], "http://a.test", "http://p:1080"),
             (["http_proxy": "p"], "https://a.test", nil),
-            (["HTTP_PROXY": "p"], "http://a.test", nil),
+            (["HTTP_PROXY": "p"], "http://a.test", nil),  // Only lowercase counts for HTTP.
             (["HTTPS_PROXY": "https://u:a@b/c@p/"], "https://a.test", "https://p:443"),
             (["http_proxy": "", "ALL_PROXY": "socks5://p:1"], "http://a.test", "socks5://p:1"),
             (["all_proxy": "p", "NO_PROXY": "*"], "http://a.test", nil),
@@ -44,9 +44,12 @@ import Testing
             (strict, "a", [], .refused(.cannotResolve(host: "a"))),
             (strict + ", allow proxy-dns", "a", [], .unchanged),
             (strict + ", allow proxy-dns", "a", [good, bad], .refused(.forbiddenAddress(bad))),
+            // Under a rule that denies nothing, a proxy from the environment may resolve names.
             ("", "a", [], .unchanged),
+            // A proxy may read this as 127.0.0.3. Link-local addresses are denied by default.
             ("", "2130706435", [], .refused(.forbiddenAddress("2130706435"))),
             ("", "a", ["fe80::1"], .refused(.forbiddenAddress("fe80::1"))),
+            // `deny proxy-dns` wins over a later `allow`.
             ("deny proxy-dns, allow proxy-dns", "a", [good], .address(good)),
         ]
         let proxy = ProxyChoice(variables: { $0 == "all_proxy" ? "p" : nil }).proxies[0]

@@ -129,7 +129,7 @@ import Testing
         for stream in streams { await stream.asked.opened() }
         #expect(threadCount() - before < 50)
         let took = ContinuousClock().measure { server.stop() }
-        // The longest grace that a server takes would be used up if one feed did not end.
+        // `stop` would use up the whole grace period if even one feed did not end.
         #expect(took < settings.stopGrace)
         for stream in streams { await stream.cancelled.opened() }
         for reader in readers { try await reader.value }
@@ -205,7 +205,7 @@ import Testing
             await #expect(throws: HTTPClientError.self) { try await request.value }
         }
         end.open()
-        server.stop()
+        server.stop()  // A second call does nothing.
     }
 
     @Test func `frees the port`() async throws {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @Suite(.tags(.integration)) struct `A full server` {
+    /// Each idle connection has sent nothing, a whole request, or only part of a request's head.
     @Test(arguments: ["", "GET / HTTP/1.1\r\nHost: a\r\n\r\n", "POST / HTTP/1.1\r\nHost: a\r\n"])
     func `closes idle connections for new ones, and no open feed`(said: String) async throws {
         var settings = HTTPServerSettings()

@@ -210,6 +210,7 @@ import Vocabulary
         }
     }
 
+    /// The limit is 1 MiB, and a body of up to about 16 times that can be read and discarded.
     @Test(arguments: [1 << 20 + 1, 10_000_000, 16 << 20], ["", "100-continue"])
     func `is answered 413 before any handler`(size: Int, expectation: String) async throws {
         let server = try server()
@@ -270,6 +271,7 @@ import Vocabulary
         let server = try server()
         let connection = RawConnection(port: server.port)
         await connection.write("POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
+        // A chunk has 64 KiB (hexadecimal 10000), so 20 of them exceed the limit of 1 MiB.
         let chunk = "10000\r\n\(String(repeating: "x", count: 65_536))\r\n"
         for _ in 0..<20 { await connection.write(chunk) }
         await connection.write("0\r\n\r\n")
@@ -277,6 +279,7 @@ import Vocabulary
         connection.close()
         let endless = RawConnection(port: server.port)
         await endless.write("POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
+        // These 25 MiB are too much to discard, so the connection is closed without a response.
         for _ in 0..<400 { await endless.write(chunk) }
         #expect(await endless.read { _ in false }.isEmpty)
         endless.close()
@@ -286,6 +289,7 @@ import Vocabulary
 
     @Test func `in its headers is answered 431`() async throws {
         let server = try server()
+        // The limit is 32 KiB.
         for size in [33_000, 60_000, 200_000] {
             let connection = RawConnection(port: server.port)
             let padding = String(repeating: "x", count: size)

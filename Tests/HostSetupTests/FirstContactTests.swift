@@ -4,6 +4,7 @@ import Testing
 @testable import HostSetup
 
 @Suite struct `The first request to a store` {
+    /// A request is tried five times if its error may be temporary.
     @Test(arguments: [
         (StoreError.unavailable("slow"), 5), (.unknown("cut"), 5), (.corrupt("x"), 1),
     ])

@@ -19,6 +19,7 @@ import Vocabulary
     }
 
     @Test func `runs on one node once its tags say so`() throws {
+        // The stored job runs on every node, but the tag `web:1` that is sent asks for one.
         let spec = DkronJob.spec(try job("owner", "li"), over: ["shell": "id", "shards": "nodes"])
         #expect(spec["shards"] == nil)
     }
@@ -37,6 +38,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // A Dkron setting and its value, then the Rota field and its value; `nil` means unset.
             ("shell.su", "nobody", "shell.user", "nobody"),
             ("shell.payload", "aGVsbG8=", "shell.input", "hello"),
             ("shell.env", "A=1", "shell.environment.ENV_JOB_NAME", "a"),
@@ -46,6 +48,7 @@ import Vocabulary
             ("shell.mem_limit", "256m", "shell.limits.memory", "256MB"),
             ("shell.mem_limit", "1.5GB", "shell.limits.memory", "1536MB"),
             ("schedule", "@every 1.5h", "schedule", "@every 1h30m"),
+            // February 30 never comes, so the job gets no schedule.
             ("schedule", "0 0 0 30 2 *", "schedule", nil),
             ("schedule", "0 0 3 */2 * 1", "schedule", "0 0 3 1-31/2 * 1"),
             (
@@ -53,6 +56,7 @@ import Vocabulary
                 "@at 2030-01-01T08:00:01Z"
             ),
             ("timezone", "Local", "time_zone", nil),
+            // A label that is too long is dropped.
             ("metadata.note", String(repeating: "x", count: 200), "labels.1", nil),
             ("expires_at", "2030-01-01T09:00:00Z", "last_day", "2030-01-01T09:00:00Z"),
             ("starts_at", "0001-01-01T00:00:00Z", "first_day", nil),

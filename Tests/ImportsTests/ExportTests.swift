@@ -23,6 +23,7 @@ import Vocabulary
             + Self.cronJob(
                 "&name a",
                 "@daily",
+                // `<<` merges in `workingDir`, but the `command` that is already there wins.
                 "args: [*name], <<: {workingDir: /srv, command: [/b]}"
             )
         let plan = try ImportKind.kubernetes.plan(at: "/a", ["/a": "# Source: a\n" + text])
@@ -32,6 +33,7 @@ import Vocabulary
     }
 
     @Test func `is checked as apply checks it, job by job`() throws {
+        // 31 February never comes, so the first job is imported without a schedule.
         let text =
             Self.cronJob("by-hand", "0 0 31 2 *")
             + Self.cronJob("odd", "@daily", "env: [{name: spring.profile, value: a}]")
@@ -43,6 +45,9 @@ import Vocabulary
         )
     }
 
+    /// If both day fields are restricted, Go fires when either matches, even with `*/2`.
+    ///
+    /// Such a field is therefore rewritten as a range. `?` means `*`.
     @Test(arguments: [
         ("0 3 */2 * 1", "0 3 1-31/2 * 1"), ("0 3 */2 * *", "0 3 */2 * *"),
         ("0 3 1 * */2", "0 3 1 * 0-6/2"),
@@ -86,6 +91,7 @@ import Vocabulary
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
         }
         let jobs = try ImportKind.dkron.jobs(in: text.joined())
+        // These are the indexes of "top" and "child"; "x" and "y" form a cycle and are left out.
         #expect(jobs.parentsFirst == [1, 0])
         #expect(jobs.map { $0.refusal == nil } == [true, true, false, false])
     }
@@ -120,6 +126,7 @@ import Vocabulary
                 }
         }
         let all = variants(of: try YAML.parse(Array(text.utf8))[0])
+        // `levels` is the number of mappings in the document, including the outermost.
         #expect(all.count == levels)
         for (path, value) in all {
             #expect(try kind.job(of: value).ignoredFields.contains(path), "\(path)")

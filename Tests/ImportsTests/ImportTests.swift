@@ -41,6 +41,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // In systemd, `~N` is the Nth last day of the month; in cron, `L-N` is N days before the
+        // last. `+5` means that the weekday must match as well as the day of the month.
         ("daily", "0 0 * * *"), ("weekly", "0 0 * * 1"), ("*:0/15", "0/15 * * * *"),
         ("quarterly", "0 0 1 1,4,7,10 *"), ("Sat,Sunday 8..10:05:30", "30 5 8-10 * * 6,0"),
         ("Fri *-*-13", "0 0 13 * +5"), ("2030-01-31 09:00", "0 0 9 31 1 * 2030"),
@@ -82,6 +84,7 @@ import Vocabulary
                 """,
             options
         )
+        // `c` has an invalid minute, `d` is its child, and the second `a` repeats a name.
         #expect(found.map { $0.refusal == nil } == [true, true, false, false, false])
         #expect(found[0].spec["time_zone"] == "Asia/Shanghai")
         #expect(found[1].spec["after"] == "old/a")

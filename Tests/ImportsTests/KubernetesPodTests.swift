@@ -25,6 +25,9 @@ import Vocabulary
         #expect(spec(container: "other").text(at: "pod.container") == nil)
     }
 
+    /// `Ignore` gives the most retries that Rota allows, and `Count` the `backoffLimit` of 2.
+    ///
+    /// The last rule is not about evictions, so the default applies, which is `Count`.
     @Test(arguments: [
         ("Ignore", "DisruptionTarget", "retry(100)"), ("Count", "DisruptionTarget", "retry(2)"),
         ("FailJob", "DisruptionTarget", "lost"), ("FailJob", "ConfigIssue", "retry(2)"),

@@ -16,12 +16,15 @@ import Vocabulary
     }
 
     @Test func `is filled in once, from those before it`() {
+        // Each V refers to the next, which is not yet defined and so stays as written. W gets the
+        // value of V8, which is not expanded again.
         let variables = (0..<9).map { ("V\($0)", "$(V\($0 + 1))") } + [("W", "<$(V8)>")]
         let spec = job(variables, ["$(V0)", "$(V4)", "$(W)"]).spec
         #expect(spec["shell"]?.texts("argv") == ["/a", "$(V1)", "$(V5)", "<$(V9)>"])
     }
 
     @Test(arguments: [
+        // `$$` is one dollar sign. Unknown names and incomplete references stay as written.
         ("$$(A)", "$(A)"), ("$$$(A)", "$one"), ("$$", "$"), ("$A $", "$A $"), ("$(A", "$(A"),
         ("$(B)$(A)", "$(B)one"), ("$(A)\u{301}", "one\u{301}"), ("$( $$", "$( $"),
     ])

@@ -57,6 +57,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The script, the prefix of envFrom, and whether the script reads a variable that may be
+        // imported under that prefix. LEVEL is set by env, and HOME does not count.
         ("rm $DIR", "", true), ("rm $(dir)", "", true), ("rm $DB_DIR", "DB_", true),
         ("rm $DIR", "DB_", false), ("rm $LEVEL $HOME $(date)", "", false),
         ("d=/tmp; rm $d", "", false), ("clear(os.getenv(\"DIR\"))", "", true),
@@ -124,6 +126,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The script, and the variable for which it is refused. Cronicle sets JOB_* and the
+        // parameter SHOP; MODE is imported. A variable that the script surely sets first is safe.
         ("echo $JOB_NOW", "JOB_NOW"), ("echo ${JOB_ODD}", "JOB_ODD"), ("rm $MODE", nil),
         ("rm $SHOP", "SHOP"), ("JOB_OWN=1; echo $JOB_OWN $OTHER JSON", nil),
         ("JOB_ID=$(submit); echo $JOB_ID", nil), ("echo $JOB_ID; JOB_ID=1", "JOB_ID"),

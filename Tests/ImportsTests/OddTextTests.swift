@@ -4,6 +4,7 @@ import Vocabulary
 @testable import Imports
 
 @Suite struct `An import of odd text` {
+    /// U+0600 forms one `Character` with the brace after it, and U+0301 with the one before it.
     @Test(arguments: ["\u{600}{{secret.key}}", "{{\u{301}", "{{{job}}}", "{{open}}", "{ {{{{"])
     func `sends a request's text verbatim`(text: String) throws {
         let template = try TaskTemplate(try #require(Value.escapingBraces(text).string))

@@ -4,6 +4,9 @@ import Vocabulary
 @testable import Imports
 
 @Suite struct `A dump of XXL-JOB's tables` {
+    /// The same two jobs with MySQL's quoting, with standard quoting, and as PostgreSQL's `COPY`.
+    ///
+    /// In the first, the id `NULL` becomes 8, the next after 7.
     @Test(arguments: [
         #"""
         /*!40101 SET NAMES utf8; it's */;
@@ -34,6 +37,7 @@ import Vocabulary
             ["app": "shop", "id": 8, "handler": "b"],
         ]
         #expect(jobs.map { $0.spec["executor"] } == tasks)
+        // A row without `trigger_status` counts as stopped.
         #expect(jobs.map(\.pauseReason) == ["disabled", "disabled"])
     }
 
@@ -51,6 +55,7 @@ import Vocabulary
         #expect(problem?.detail.contains(words) == true)
     }
 
+    /// The second row is 30 February, which never comes, so its job gets no schedule.
     @Test(arguments: [
         ("CRON", "0 /5 * * * ?", "0 */5 * * * ?", ""), ("CRON", "0 0 0 30 2 ?", "", ""),
         ("FIX_DELAY", "90", "@every 1m30s", "1m30s"),

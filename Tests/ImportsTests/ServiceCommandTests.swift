@@ -7,7 +7,10 @@ import Vocabulary
 
 /// Runs what an import has written; `make test-systemd` holds the same forms against systemd.
 @Suite struct `The command of an imported service` {
-    /// In `lines`, SHOW prints its arguments, and FILE has `variables`.
+    /// Imports the service `lines`, runs it, and returns its output and any failing exit code.
+    ///
+    /// In `lines`, SHOW prints each of its arguments in brackets, and FILE is the path of a file
+    /// that contains `variables`.
     private func run(_ lines: String, variables: String = "") async throws -> String {
         let folder = NSTemporaryDirectory() + "rota " + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -37,12 +40,15 @@ import Vocabulary
             #"SHOW a;b `id` * $$A ~ "" 'x\ty' \101\u00e4\s \d"#,
             "[a;b][`id`][*][$A][~][][x\ty][Aä ][\\d]"
         ),
+        // A is `'a b' *`. `${A}` is one argument, while `$A` as a whole word is split.
         ("SHOW ${A} x$A ${NONE}", "['a b' *][x$A][]"),
         ("SHOW $A $NONE $A/x <${A}$${A}> ${A:-x}", "[a b][*][<'a b' *${A}>][${A:-x}]"),
+        // The prefix `:` disables expansion, `@` sets argv[0], and `-` ignores a failure.
         (":SHOW $A ${A} $$", "[$A][${A}][$$]"), ("SHOW a\\\n# note\n  b 5%", "[a][b][5%]"),
         (#"echo -n a\\nb"#, #"a\nb"#), ("@/bin/sh named -c 'printf $0'", "named"),
         ("-false ; SHOW a ; false ; SHOW b", "[a] exit 1"),
         ("sh -c 'exit 3' ; SHOW a ; sh -c 'exit 4'\nSuccessExitStatus=3", "[a] exit 4"),
+        // An unmet condition exits with the skip code 199, but 255 remains a failure.
         ("SHOW a\nExecCondition=false", " exit 199"),
         ("SHOW a\nExecCondition=sh -c 'exit 255'", " exit 255"),
         ("SHOW b\nExecStop=SHOW d\nExecStartPost=SHOW c\nExecStartPre=SHOW a", "[a][b][c][d]"),
@@ -53,6 +59,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row has the file's text and the resulting A; `unit` means that the file set nothing.
         ("A=--keep 7", "--keep 7"), ("A=ab$cd `id` $(id)", "ab$cd `id` $(id)"),
         ("  A = x  \r\n", "x"),
         (#"A="a \"b\" \$ \n""#, #"a "b" $ \n"#), ("A='a\\\nb' \"c\"", "a\\\nbc"),
@@ -70,6 +77,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A leading `-` makes the file optional, and `*` is a wildcard.
         ("FILE.no", " exit 255"), ("-FILE.no", "[]"), ("FILE*", "[1]"), ("-FILE.*", "[]"),
     ])
     func `needs its file, unless that is optional`(file: String, printed: String) async throws {

@@ -23,6 +23,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each setting that makes a difference is followed by a similar one that does not.
             ("[Unit]\nAfter=dump.service\nAfter=network.target", [.chain]),
             ("[Unit]\nAfter=network.target multi-user.target", []),
             ("[Unit]\nStartLimitIntervalSec=1d", [.limits]),
@@ -33,6 +34,7 @@ import Vocabulary
         ] as [(String, [Difference])]
     )
     func `in a unit`(lines: String, kinds: [Difference]) throws {
+        // The comment line gives the service's file name, as in the output of `systemctl cat`.
         let named = units.replacing("[Service]", with: "# /a.service\n[Service]")
         #expect(try ImportKind.systemd.job(in: named + lines).differences == kinds)
     }
@@ -60,6 +62,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Rota's retry delay is random, which matters only if there are retries.
             (["retries": 2, "retry_delay": 15], ["timing"]), (["retry_delay": 15], []),
             (["notify_fail": "a@b.example"], ["alerts"]), (["web_hook": "http://a"], ["alerts"]),
         ] as [([String: Value], [String])]
@@ -86,6 +89,7 @@ import Vocabulary
     }
 
     @Test func `and refuses a container that YAML aliases have made too large`() throws {
+        // The text and its 40 aliases come to 1.2 MB, and the limit is 1 MiB.
         let words =
             "&a " + String(repeating: "x", count: 30_000) + String(repeating: ", *a", count: 40)
         let job = try ImportKind.kubernetes.job(in: cronJob("containers: [{command: [\(words)]}]"))

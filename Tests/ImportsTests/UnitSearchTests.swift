@@ -35,6 +35,8 @@ import Vocabulary
         let plan = try ImportKind.systemd.plan(
             at: lib,
             [
+                // A file in /etc hides one of the same name in /usr/lib. Drop-ins for all services,
+                // for the prefix `a-` and for the template all apply, in the order of their names.
                 "\(lib)/a-b@.timer": daily, "\(etc)/timers.target.wants/a-b@c.timer": "",
                 "\(lib)/a-b@.service": service("hidden"), "\(etc)/a-b@.service": service("0"),
                 "\(lib)/service.d/1.conf": service("1"), "\(etc)/a-.service.d/2.conf": service("2"),
@@ -53,6 +55,7 @@ import Vocabulary
         #expect(
             try commands(ImportKind.systemd.plan(at: "/u/dump@x.timer", files)) == ["/bin/echo x"]
         )
+        // `%I` unescapes the instance: `-` becomes `/`, and `\x2d` becomes `-`.
         for name in ["shop", #"15-a\x2db"#] {
             files["/u/timers.target.wants/dump@\(name).timer"] = ""
         }
@@ -99,8 +102,10 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has the added lines, a path in the job's spec, and the value there.
             ("", "shell.user", "root"), ("DynamicUser=yes", "shell.user", nil),
             ("UMask=77", "shell.umask", "077"),
+            // This limits a run only with `Type=oneshot`, as in the next row.
             ("TimeoutStartSec=5", "timeout", nil),
             ("Type=oneshot\nTimeoutSec=1.5h", "timeout", "1h30m"),
             ("RuntimeMaxSec=2 min 3", "timeout", "2m3s"),
@@ -108,10 +113,10 @@ import Vocabulary
             ("MemoryMax=1.5G", "shell.limits.memory", "1536MB"),
             ("SuccessExitStatus=DATAERR", "shell.success.1", "65"),
             (#"Environment="A=x\ty" A2=%N"#, "shell.environment.A", "x\ty"),
-            ("[Timer]\nRandomizedDelaySec=2d", "jitter", "1d"),
+            ("[Timer]\nRandomizedDelaySec=2d", "jitter", "1d"),  // Rota's limit is one day.
             ("[Timer]\nPersistent=yes", "catch_up_window", "366d"),
             ("[Timer]\nOnCalendar=\nOnUnitInactiveSec=5min", "cooldown", "5m"),
-            ("[Timer]\nOnCalendar=\nOnCalendar=*-02-30", "schedule", nil),
+            ("[Timer]\nOnCalendar=\nOnCalendar=*-02-30", "schedule", nil),  // No such date.
         ] as [(String, String, String?)]
     )
     func `means what it means to systemd`(lines: String, path: String, value: String?) throws {
@@ -121,12 +126,15 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has the added lines, and the difference that pauses the job, if any.
+            // `+` runs a command as root, which matters only with another user; `!!` does not.
             ("User=man\nExecStartPre=+/b", .user), ("ExecStartPre=+/b", nil),
             ("User=man\nExecStartPre=!!/b", nil),
             ("Group=adm", .user), ("User=man\nGroup=man", nil), ("PrivateTmp=yes", .sandbox),
             ("PrivateTmp=no", nil),
             ("CapabilityBoundingSet=", .sandbox), ("[Unit]\nConditionACPower=false", .conditions),
             ("[Unit]\nWants=db.service\nWants=network.target", .chain),
+            // A running node has already reached this target.
             ("[Unit]\nWants=network.target", nil),
             ("StandardOutput=append:/log", .outcome), ("StandardOutput=journal", nil),
             ("MemoryMax=10%", .limits),

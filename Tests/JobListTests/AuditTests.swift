@@ -79,6 +79,7 @@ import Vocabulary
         #expect(buckets.count == 1)
         let marks = try await mine.rowDigests(in: buckets).marks
         #expect(marks.contains { $0.key == History.key("job-000123") })
+        // A bucket holds only a few of the 500 rows.
         #expect(marks.count < 10)
     }
 
@@ -117,7 +118,7 @@ import Vocabulary
         var replica = try open()
         _ = try await replica.apply(history.batches)
         replica = try await damage(replica, sql)
-        // What was written is what the sums say; what is there, only reading shows.
+        // The sums reflect what was written, so the damage shows only when a scan reads the rows.
         #expect(await replica.audit().sums == sound.audit().sums)
         let report = try await scrub(replica)
         let bucket = try #require(report.changedBuckets.first)

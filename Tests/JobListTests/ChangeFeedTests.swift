@@ -21,8 +21,10 @@ import Vocabulary
         feed = ChangeFeed(replica, settings: settings)
     }
 
-    /// Reads until the cursor repeats its bookmark, and returns the items as text, such as `put
-    /// job-000001 1.2`.
+    /// Reads until the cursor repeats its bookmark, and returns the items as text.
+    ///
+    /// In `put job-000001 1.2`, the revision is epoch 1, commit 2. `commitJobs` makes one commit
+    /// per job and numbers the jobs from 0.
     func drain(_ cursor: FeedCursor) async throws -> [String] {
         var words: [String] = []
         while true {
@@ -124,8 +126,10 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let floor = await replica.horizon
         #expect(floor > .zero)
+        // Both precede the floor: revisions are compared by epoch first, and the history's is 1.
         for lost in [Revision.zero, Revision(epoch: 0, sequence: 60)] {
             let cursor = feed.cursor(since: lost)
+            // A second read gets the same error.
             for _ in 1...2 {
                 await #expect(
                     throws: FeedError.compacted(horizon: floor, head: history.head.revision)

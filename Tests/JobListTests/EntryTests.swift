@@ -27,6 +27,7 @@ import Vocabulary
     private func job(_ random: inout SeededGenerator) -> Job {
         func dice(_ sides: Int) -> Int { Int.random(in: 0..<sides, using: &random) }
         var spec = JobSpec(
+            // The command and description contain JSON syntax, which must not mislead the scanner.
             task: .shell(ShellTask(command: #"echo "{\"spec\":[]}" \\"#)),
             schedule: dice(5) == 0 ? nil : "\(dice(60)) 3 * * *"
         )
@@ -61,7 +62,7 @@ import Vocabulary
             let bytes = try #require(OutlineCodec.bytes(of: body[...], in: "t"), "round \(round)")
             let outline = try OutlineCodec.read(bytes)
             #expect(outline == JobOutline(of: job, in: "t"), "round \(round)")
-            // What a job does is not in it, so that others have the same.
+            // The task and owner are not part of the outline, so different jobs can share one.
             var other = job
             other.spec.task = .http(HTTPTask(url: "http://localhost/"))
             other.spec.owner = "somebody"
@@ -72,6 +73,7 @@ import Vocabulary
 
     @Test func `an object that is not a readable job has no outline`() {
         let bodies = [
+            // Each is malformed, lacks a spec, has an unknown field, or has trailing white space.
             "", "{}", "[]", "null", #"{"spec":3}"#, #"{"spec":{"shell":"a"}"#,
             #"{"spec":{"shell":"a"}} "#, #"{"spec":{"shell":"a","moon":"full"}}"#,
             #"{"spec":{"shell":"a"},"more":1}"#, #"{"spec":{"shell":"a}}"#, #"{"spec":{"sh"#,
@@ -139,6 +141,7 @@ import Vocabulary
                 #expect(rows[entry.uid.uid] == nil)
                 rows[entry.uid.uid] = Self.line(outline, entry.revision, entry.createdAt)
             }
+            // Jobs whose uid has an unusual form are listed without an entry.
             for uid in page.others {
                 let record = try #require(try await replica.record(uid: uid))
                 rows.merge(expected([record])) { $1 }
@@ -147,7 +150,7 @@ import Vocabulary
         return rows
     }
 
-    /// How many outlines there are, and how many users they think they have.
+    /// The number of outlines, and the sum of their stored counts of the jobs that use them.
     private func outlineCounts() throws -> (outlines: Int64, users: Int64) {
         let connection = try Connection(path: folder.database, isReadOnly: true)
         func select(_ total: String) throws -> Int64 {
@@ -239,6 +242,7 @@ import Vocabulary
         await replica.reader.close()
         #expect(try await replica.definitions(of: [uid]).count == 1)
         #expect(try await replica.record(key) != nil)
+        // A repair invalidates the caches, so the next reads need the closed reader and fail.
         #expect(try await replica.fix([(key, nil)]) == [key])
         await #expect(throws: ReplicaError.self) { try await replica.record(key) }
         await #expect(throws: ReplicaError.self) { try await replica.definitions(of: [uid]) }
@@ -249,7 +253,8 @@ import Vocabulary
         let version = ReplicaVersion(position: .start, changeCount: 0)
         for key in 0..<4 { cache.keep(key, of: key, bytes: 400_000, at: version) }
         cache.keep(4, of: 4, bytes: 2 << 20, at: version)
-        // Only the last two of 400 kB fit, and the one of 2 MiB is not kept at all.
+        // The third entry of 400 kB exceeds the limit of 1 MiB, which empties the cache. The entry
+        // of 2 MiB is not kept at all.
         #expect((0...4).compactMap { cache.content(of: $0, at: version) } == [2, 3])
     }
 
@@ -264,6 +269,7 @@ import Vocabulary
         history.commit(3, nil)
         let replica = try open()
         _ = try await replica.apply(history.batches)
+        // Job 1 is valid, 2 is unreadable, 3 was deleted, and 4 never existed.
         let uids = (1...4).map { JobHistory.uid($0) }
         let found = try await replica.definitions(of: uids)
         #expect(try found[uids[0]]?.get().spec == spec)
@@ -279,7 +285,7 @@ struct JobHistory {
     private(set) var head = Position.start
     private var objects: [ObjectKey: ObjectRecord] = [:]
 
-    /// Every fifth is of no usual form.
+    /// The uid of an object; every fifth one is not a digest, as uids usually are.
     static func uid(_ number: Int) -> UID {
         number % 5 == 4
             ? UID("uid-of-\(number)")

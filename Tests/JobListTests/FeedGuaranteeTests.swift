@@ -10,6 +10,9 @@ import Vocabulary
 
 @testable import ListFixtures
 
+/// A commit with a `nil` body deletes the object, and `1.53` is revision 53 of epoch 1.
+///
+/// `commitJobs(n)` makes n commits, each of which adds one job.
 @Suite struct FeedGuaranteeTests {
     let folder: ListFolder
 
@@ -165,6 +168,7 @@ import Vocabulary
         // Once the deletion may be forgotten, nobody from before it is served.
         await replica.close()
         settings.tombstonesKept = .zero
+        // The further commits below make the replica compact, which drops the tombstone.
         let forgetful = try Replica(settings)
         for _ in 0..<20 {
             history.commit([(History.key("busy"), "\(history.head)")])
@@ -183,6 +187,7 @@ import Vocabulary
     ) async throws {
         var history = History()
         history.commitJobs(5)
+        // The store will be restored to this state, and so lose the next five commits.
         let restored = history
         history.commitJobs(5)
         let replica = try replica()
@@ -292,6 +297,7 @@ import Vocabulary
         let cursor = feed(replica).cursor(since: .zero, mode: mode)
         // It reads one page of seven, and then falls behind.
         #expect(try await cursor.next(timeout: .zero).count == 7)
+        // Mode `latest` fails only if a deletion that it has not seen is forgotten.
         history.commit([(History.key("job-000008"), nil)])
         history.commitJobs(100)
         for batch in history.batches[10...] { _ = try await replica.apply([batch]) }

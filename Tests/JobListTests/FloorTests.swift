@@ -50,6 +50,7 @@ import Vocabulary
         var history = History()
         history.commitJobs(70)
         let replica = try Replica(settings)
+        // The limit is 50 batches, and a member needs the 60 after this one.
         try await replica.keep(neededAfter: history.batches[9].position.revision)
         _ = try await replica.apply(history.batches)
         #expect(await replica.horizon == history.batches[9].position.revision)
@@ -69,6 +70,7 @@ import Vocabulary
         let later = history.head.revision
         history.commitJobs(200)
         var settings = settings
+        // A commit takes a millisecond, so a tombstone is old after 150 more commits.
         settings.tombstonesKept = .milliseconds(150)
         let replica = try Replica(settings)
         func tombstones() async throws -> Int {

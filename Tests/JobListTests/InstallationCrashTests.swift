@@ -85,7 +85,7 @@ import Vocabulary
         try await copy.add(SnapshotChunk(rest, at: new.head, isLast: true))
         try await expectList(old, in: try crashImage())
         _ = try await copy.finalize()
-        // Whole and on the disk: and still it is not the list before it has its name.
+        // The new list is complete and synced, but is not used until it has been renamed.
         try await expectList(old, in: try crashImage())
     }
 
@@ -95,6 +95,7 @@ import Vocabulary
         await replica.close()
         let closed = try crashImage()
         #expect(try !closed.files.contains("replica.db-wal"))
+        // Build the state just before the renaming: the closed old list, and the new one beside it.
         try FileManager.default.copyItem(
             atPath: "\(fresh.path)/\((path as NSString).lastPathComponent)",
             toPath: "\(closed.path)/\((path as NSString).lastPathComponent)"
@@ -108,6 +109,7 @@ import Vocabulary
         let fresh = try crashImage()
         await replica.close()
         let renamed = try crashImage()
+        // Do the renaming by hand: the new list takes the place of the closed old one.
         try FileManager.default.removeItem(atPath: renamed.database)
         try FileManager.default.copyItem(
             atPath: "\(fresh.path)/\((path as NSString).lastPathComponent)",
@@ -138,7 +140,7 @@ import Vocabulary
             #expect(try await replica.everything() == old.records)
             try guest.run("COMMIT")
         }
-        // The new list was kept, whole as it is.
+        // The complete new list was kept, so the next installation needs no more chunks.
         _ = try await replica.beginInstallation()
         #expect(try await replica.finishInstallation() == new.head)
         try await expectList(new, in: try crashImage())

@@ -49,6 +49,7 @@ import Vocabulary
         }
     }
 
+    /// Rows are inserted 50 at a time, and the rest singly.
     @Test(arguments: [49, 50, 51, 500])
     func `each job has its own entry, whatever the size of chunks`(limit: Int) async throws {
         var history = History()
@@ -60,7 +61,7 @@ import Vocabulary
             try await installation.add(chunk(history, after: key, limit: limit))
         }
         _ = try await replica.finishInstallation()
-        // An entry goes by the number of its job's row.
+        // A deletion finds a job's entry by its row number, so a wrong number would show here.
         history.commit([(History.key("job-000120"), nil)])
         _ = try await replica.apply(history.batches.suffix(1))
         #expect(try await replica.snapshot(after: nil, limit: 500).records == history.records)
@@ -75,12 +76,14 @@ import Vocabulary
         let replica = try open()
         let installation = try await replica.beginInstallation()
         let first = chunk(history, after: nil)
+        // A folder at the path of the new copy makes the first write fail.
         let obstacle = folder.database + ".fresh"
         try FileManager.default.createDirectory(
             atPath: obstacle + "/a",
             withIntermediateDirectories: true
         )
         await #expect(throws: ReplicaError.self) { try await installation.add(first) }
+        // Even without the obstacle, only a new installation succeeds.
         try FileManager.default.removeItem(atPath: obstacle)
         await #expect(throws: ReplicaError.self) { try await installation.add(first) }
         await replica.dropInstallation()
@@ -96,6 +99,7 @@ import Vocabulary
         let installation = try await replica.beginInstallation()
         try await load(installation, from: &history) { history in
             let number = history.batches.count
+            // Before each of the first 8 chunks, one commit changes rows all over the list.
             guard number < 68 else { return }
             history.commit([
                 (History.key("job-000059"), "again \(number)"),
@@ -108,6 +112,7 @@ import Vocabulary
         #expect(try await replica.everything() == history.records)
         #expect(await replica.count == history.records.count { !$0.isDeleted })
         // The changes that were replayed during the installation are kept, and can be passed on.
+        // Batch 60 was committed before the first chunk was read, so the replay starts after it.
         let start = history.batches[60].position.revision
         let kept = try await replica.changes(after: start, limit: 99)
         #expect(kept == Array(history.batches[61...]))
@@ -164,6 +169,7 @@ import Vocabulary
         later.commit([(History.key("b"), "two")], epoch: 2)
         later.commit([(History.key("b"), "three")], epoch: 2)
         let installation = try await replica.beginInstallation()
+        // The first chunk comes from one history, and the rest from another, so replay must fail.
         try await installation.add(chunk(theirs, after: nil))
         try await installation.add(chunk(later, after: History.key("a")))
         try await installation.add(chunk(later, after: History.key("b")))
@@ -187,7 +193,7 @@ import Vocabulary
             var damaged = sound
             damaged.rows[place] ^= 0x10
             await #expect(throws: ReplicaError.self) { try await installation.add(damaged) }
-            // With a digest made to fit, the rows' own digests and order are all that is left.
+            // A chunk that also has a wrong row count is refused too.
             let forged = SnapshotChunk(
                 position: damaged.position,
                 tombstoneCutoff: damaged.tombstoneCutoff,

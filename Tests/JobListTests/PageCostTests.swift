@@ -9,6 +9,7 @@ import Vocabulary
 
 /// One thread reads the list, so a query that walks all of it makes every start late.
 @Suite struct `A page of the list` {
+    /// A scan takes at least one instruction per job, so fewer than this many rule out a scan.
     private static let jobs = 1_000
 
     private let folder: ListFolder
@@ -48,10 +49,12 @@ import Vocabulary
 
     @Test func `is counted by the index, without deleted objects`() async throws {
         var history = history
+        // A `nil` body deletes the object.
         history.commit([(History.key("job-000007"), nil), (History.key("a", tenant: "other"), "a")])
         history.commit([(History.key("a", tenant: "other"), nil)])
         _ = try await replica.apply(history.batches.suffix(2))
         #expect(try await replica.count(kind: .job, tenant: "home") == Self.jobs - 1)
+        // Counting may walk the index, at fewer than four instructions per job.
         #expect((1..<4 * Int64(Self.jobs)).contains(try await steps()))
     }
 

@@ -30,6 +30,7 @@ import Vocabulary
             let told = recent.changes(after: after, limit: 100, bytes: 1 << 20)
             #expect(told == Array(batches[(place + 1)...]))
         }
+        // This revision is from an earlier epoch than all the batches.
         let between = Revision(epoch: 0, sequence: 4)
         for unknown in [.zero, batches[1].position.revision, between] {
             #expect(recent.changes(after: unknown, limit: 100, bytes: 1 << 20) == nil)
@@ -59,6 +60,7 @@ import Vocabulary
                 bytes: 1
             ) != nil
         }
+        // The position just before the oldest batch is known too. Eviction drops many at once.
         #expect(known.count <= RecentChanges.countLimit + 1)
         #expect(known.count > RecentChanges.countLimit / 4)
         #expect(known == Array(known[0]..<count))
@@ -88,6 +90,7 @@ import Vocabulary
         let sound = history.batches
         history.commitJobs(1)
         var forged = try #require(history.batches.last)
+        // The altered batch is refused, so only the batches before it may be served.
         forged.records[0].author = "eve"
         let replica = try Replica(ReplicaSettings(path: folder.database))
         await #expect(throws: ReplicaError.self) {

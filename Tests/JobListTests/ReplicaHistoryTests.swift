@@ -67,6 +67,7 @@ import Vocabulary
         for batch in history.batches[101...] { _ = try await replica.apply([batch]) }
         let floor = await replica.horizon
         let kept = try await replica.changes(after: floor, limit: 1_000)
+        // The history may exceed its limit of 50 by a tenth before it is trimmed.
         #expect((50...55).contains(kept.count))
         #expect(kept == Array(history.batches.suffix(kept.count)))
         let before = Revision(epoch: 1, sequence: floor.sequence - 1)
@@ -92,6 +93,7 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let first = try await replica.snapshot(after: nil, limit: 5_000)
         #expect(first.position == history.head)
+        // The 100,000 bytes end the page long before the limit of 5,000 records does.
         #expect((300...400).contains(first.records.count))
         #expect(try await replica.everything(pageLimit: 777) == history.records)
         // One batch of 500 records is larger than a page, and still comes whole.
@@ -148,6 +150,7 @@ import Vocabulary
                     }
                     _ = try await replica.apply(missing)
                 }
+                // Now and then, simulate a power cut: continue from a copy of the open files.
                 if Int.random(in: 0..<10, using: &random) == 0 {
                     let image = try ListFolder()
                     try folder.image(to: image)

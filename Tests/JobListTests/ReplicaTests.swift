@@ -8,6 +8,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
+/// `folder.image(to:)` copies the files of an open replica, as a crash would leave them.
 @Suite struct ReplicaTests {
     let folder: ListFolder
 
@@ -248,6 +249,7 @@ import Vocabulary
             bytes.replaceSubrange(start..., with: junk)
             try bytes.write(to: file)
             let replica = try open()
+            // Damage that opening has not found must be found by the first full read.
             if await replica.filesSetAside.isEmpty {
                 await #expect(throws: ReplicaError.self) { _ = try await replica.everything() }
             }

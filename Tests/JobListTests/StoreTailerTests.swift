@@ -47,13 +47,17 @@ import Vocabulary
         try await expectCaughtUp()
         #expect(
             takeCalls() == [
+                // Each call names the revision after which it reads a page of seven commits.
                 "pulse", "changes 1.25", "changes 1.32", "changes 1.39", "changes 1.45",
             ]
         )
     }
 
-    /// A row has the objects that the replica has, the sizes of the commits that it has missed, and
-    /// whether it loads a snapshot instead of those.
+    /// A row has the number of objects in the replica, the sizes of the commits that it has missed,
+    /// and whether it loads a snapshot instead of those.
+    ///
+    /// It does if the number of commits times their median size reaches both the threshold of 50
+    /// and a third of its objects.
     @Test(arguments: [
         (1, [10, 10, 10, 10, 10], true), (1, [9, 9, 9, 9], false),
         (300, [10, 10, 10, 10, 10], false),
@@ -146,9 +150,10 @@ import Vocabulary
         store.edit { state in
             state.history.commitJobs(35)
             state.betweenPages = { history in
+                // The list stops changing after six further commits.
                 guard history.batches.count < 41 else { return }
                 let number = history.batches.count
-                // One behind what was read, one that was read already, one deleted, one new.
+                // Change a job of the last page and one of the first, delete one, and add one.
                 history.commit([
                     (History.key("job-000034"), "again \(number)"),
                     (History.key("job-000001"), "again \(number)"),
@@ -169,6 +174,7 @@ import Vocabulary
         #expect(await tailer.catchUp() == .current(store.head))
         let have = store.head
         let before = try await replica.everything()
+        // The store gets another history, shorter than the replica's or equally long.
         for restored in [5, 9] {
             var history = History()
             history.commit([(History.key("other"), "history")])
@@ -179,6 +185,7 @@ import Vocabulary
         }
     }
 
+    /// The store has fewer commits than the replica's nine, as many, or more.
     @Test(arguments: [5, 9, 12])
     func `a list that the store has never shown is dropped and read again`(
         commits: Int

@@ -75,7 +75,7 @@ package final class FakeStore: LeaseStore {
     }
 }
 
-/// What no list needs.
+/// The rest of `LeaseStore`, which the job list does not use.
 extension FakeStore {
     private var nothing: StoreError { .unavailable("this store only has a list") }
 

@@ -36,7 +36,7 @@ package struct History {
         commit(bodies: edits.map { ($0.key, $0.text.map(Self.body)) }, epoch: epoch)
     }
 
-    /// The same for objects that are not jobs.
+    /// Commits `edits` with the given bodies, for objects that are not jobs; `nil` deletes.
     @discardableResult
     package mutating func commit(
         bodies edits: [(key: ObjectKey, body: [UInt8]?)],
@@ -87,6 +87,7 @@ package struct History {
             names.removeLast(Int.random(in: 17...19, using: &random))
             commit(
                 names.map { name in
+                    // One edit in four deletes; the others use the head as a text that is new.
                     let text = Int.random(in: 0..<4, using: &random) == 0 ? nil : "\(head)"
                     return (Self.key("job-\(name)"), text)
                 }

@@ -16,7 +16,7 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
     case postgres
     case etcd
 
-    /// A run through a pooler has nothing new to say of the other stores.
+    /// Only PostgreSQL is tested through a connection pooler, which affects no other store.
     static let allCases: [Self] =
         PostgresServer.isPooled ? [.postgres] : [.model, .sqlite, .postgres, .etcd]
 
@@ -71,7 +71,7 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
 struct StorePair: Sendable {
     let store: any LeaseStore
     let other: any LeaseStore
-    /// What goes away with the pair.
+    /// A resource, such as a temporary folder, that must live as long as the pair.
     private let held: (any Sendable)?
 
     init(store: any LeaseStore, other: any LeaseStore, holding held: (any Sendable)? = nil) {

@@ -42,7 +42,8 @@ import Vocabulary
             id: fixture.request(),
             author: "ann"
         )
-        // The open end of the range was excluded, and there is no record of what happened there.
+        // The job was created at 0, and the skip covers the times after 60 through 240. Nothing is
+        // recorded for 60 itself, and 300 lies beyond the cursor.
         #expect(
             verdicts == [.starts, .starts, .isUnknown, .starts, .starts, .starts, .isUpcoming]
         )
@@ -70,6 +71,7 @@ import Vocabulary
         let grants = try await fixture.claim(session, item).grants
         try await fixture.finish(session, grants[0])
         try await fixture.finish(session, grants[1], as: .failed, retryDelay: .seconds(30))
+        // The run for 60 has succeeded, that for 120 waits for its retry, and that for 180 is open.
         let wanted: [Int64] = [60, 120, 180]
         let plain = order(job, wanted)
         #expect(
@@ -189,6 +191,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put()
         fixture.advance(to: 120)
+        // Accepting a restored store skips the times up to now, which may already have run.
         _ = try await fixture.store.acceptHistory()
         #expect(
             try await fixture.store.backfill(order(job, [60]), id: fixture.request(), author: "ann")
@@ -223,7 +226,7 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let job = try await fixture.put()
         let seconds = (1...Int64(BackfillOrder.limit)).map { -60 * $0 }.sorted()
-        // A process may take ids with a write of its own, before its first pending start.
+        // The first start of a process may need an extra write to reserve ids, so add one first.
         _ = try await fixture.store.addManualStart(
             fixture.put("first").key,
             id: fixture.request(),

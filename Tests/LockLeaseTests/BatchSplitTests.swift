@@ -4,8 +4,10 @@ import LockLease
 import Testing
 
 @Suite struct `A refused batch` {
-    /// Eight items are halved until each bad one is alone; `calls` counts all the parts that are
-    /// sent.
+    /// Eight items are halved until each bad one is alone; `calls` counts the parts that are sent.
+    ///
+    /// That is the whole batch and two halves for each failed part of several items. One bad item
+    /// causes 3 splits, one in each half causes 5, and eight cause 7.
     @Test(arguments: [
         (StoreError.refused("locked"), [5], 7), (.tooLarge("large"), [0, 7], 11),
         (.corrupt("damaged"), Array(0..<8), 15), (.refused("locked"), [], 1),

@@ -3,6 +3,9 @@ import Testing
 import Vocabulary
 
 @Suite struct `A chain` {
+    /// `b` and `c` follow `a`, and `d` follows both.
+    ///
+    /// `alarm` runs if `c` fails, and `tidy` runs however `d` ends, even if it is skipped.
     private let diamond: [String: Value] = [
         "a": [:], "b": ["after": "a", "retries": 1], "c": ["after": "a"],
         "d": [
@@ -88,6 +91,7 @@ import Vocabulary
         let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.claimScheduled("a"))
         try await flow.end(flow.claimDue("c"), as: .failed)
+        // Two rounds finish the jobs that can still run.
         for _ in 1...2 { try await flow.end(flow.claimDue()) }
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["c"])
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
@@ -120,6 +124,7 @@ import Vocabulary
         try await flow.put(diamond, paused: "c")
         try await flow.end(flow.claimScheduled("a"))
         #expect(try await flow.skips("c") == [.paused])
+        // Two rounds finish the jobs that can still run.
         for _ in 1...2 { try await flow.end(flow.claimDue()) }
         try await flow.put(diamond)
         let order = BackfillOrder(
@@ -138,6 +143,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowFixture(backEnd, pay)
+        // Each scheduled time of `pay` waits for the run of `a` at the same time.
         for due in [StoreFixture.at(60), StoreFixture.at(120)] {
             flow.claimContext.lastDue[due] = [UID("uid-a"): due]
         }
@@ -146,6 +152,7 @@ import Vocabulary
         try await flow.end(flow.claimScheduled("a"))
         try await flow.end(flow.claimDue("pay"))
         try await flow.claimScheduled("pay", minute: 2)
+        // `a` has no run at 120 s, and the 30 s of `within` are now over.
         flow.fixture.advance(to: 150)
         #expect(try await flow.claimDue() == [])
         #expect(try await flow.skips("pay") == [.after])
@@ -169,6 +176,7 @@ import Vocabulary
         }
         // Each of the two jobs keeps its newest 100 steps, and one index of them.
         #expect(try await flow.fixture.store.ledger(under: "local/flow/").count == 202)
+        // The retry is for the first minute, whose steps are no longer kept.
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["b"])
         #expect(try await flow.claimDue().map(\.key.attempt) == [2])
     }

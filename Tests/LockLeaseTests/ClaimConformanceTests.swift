@@ -77,6 +77,7 @@ import Vocabulary
             reason: .window
         )
         var skip = fixture.item(job, runs: [], to: 60, skips: [range])
+        // The node decided that the time was missed by a clock that is one hour ahead.
         skip.judgedAt = StoreFixture.at(3_660)
         #expect(try await fixture.claim(session, skip) == .early(clock: StoreFixture.at(60)))
         fixture.advance(to: 3_660)
@@ -124,6 +125,7 @@ import Vocabulary
         fixture.advance(to: 60)
         let items = [
             fixture.item(gone, runs: [60]),
+            // The cursor is at 0, not at 10.
             fixture.item(moved, from: 10, runs: [60]),
             fixture.item(good, runs: [60]),
         ]
@@ -162,6 +164,7 @@ import Vocabulary
         )
         _ = try await fixture.claim(session, fixture.item(edited, from: 120, runs: [180]))
         #expect(try await fixture.store.claim(session, id: id, items: items) == first)
+        // The first claim made three runs, and the later claim one.
         #expect(try await fixture.store.runs(RunFilter()).count == 4)
     }
 
@@ -180,7 +183,7 @@ import Vocabulary
         let id = fixture.request()
         let first = try await fixture.store.claim(session, id: id, items: items)
         #expect(first.map(\.grants.count) == [1, 1])
-        // The body that may run is the one of the claim, not that of today.
+        // The spaces change the job's digest, but the response must keep the original one.
         _ = try await fixture.put("a", body: "{}  ")
         #expect(try await fixture.store.claim(session, id: id, items: items) == first)
         #expect(try await fixture.store.runs(RunFilter()).count == 2)

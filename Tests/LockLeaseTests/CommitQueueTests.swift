@@ -4,10 +4,11 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct CommitQueueTests {
-    /// A row has the limit of commits in flight, the events, and the commits that are sent between
-    /// the ends.
+    /// A row has the limit of commits in flight, the events, and the expected history.
     ///
-    /// A letter is a request for that key, X a large one, and a dot the end of the oldest commit.
+    /// A letter is a request for that key, X one that shares a commit with no other, and a dot the
+    /// end of the oldest commit. In the history, each word is a commit. Requests are sent in order,
+    /// and a further commit is sent only once as many requests wait as are in flight.
     @Test(arguments: [
         (1, "abc..", "a . bc ."),
         (1, "abXcd....", "a . b . X . cd ."),

@@ -3,6 +3,8 @@ import Testing
 import Vocabulary
 
 /// Guards against a start that comes too soon after an end, or that never comes.
+///
+/// Times are in seconds. A label such as `a 120` is a run's job and its scheduled time.
 @Suite struct `A job with a cooldown` {
     private static let spec: Value = ["schedule": "* * * * *", "cooldown": "100s"]
 
@@ -72,6 +74,7 @@ import Vocabulary
             id: flow.fixture.request(),
             author: "li"
         )
+        // The manual run starts and ends at 130 s, which extends the cooldown to 230 s.
         try await flow.end(starts(at: 130, flow))
         #expect(try await starts(at: 229, flow) == [])
         #expect(try await starts(at: 230, flow).map(flow.label) == ["a 120"])
@@ -109,6 +112,7 @@ import Vocabulary
             backEnd,
             ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
         )
+        // `pay` at 120 s waits for `a` at 120 s, which is skipped because `long` is still running.
         flow.claimContext.lastDue[StoreFixture.at(120)] = [UID("uid-a"): StoreFixture.at(120)]
         try await flow.claimScheduled("a")
         let long = try await flow.claimDue()
@@ -141,6 +145,7 @@ import Vocabulary
         try await flow.claimScheduled("a", minute: 2)
         try await flow.put(["a": Self.spec])
         try await flow.claimScheduled("a", minute: 3)
+        // It is now 180 s, so the shortened cooldown is over.
         #expect(try await flow.claimDue().map(flow.label) == ["a 120"])
     }
 }

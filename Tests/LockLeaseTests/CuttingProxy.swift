@@ -10,7 +10,7 @@ final class CuttingProxy: Sendable {
         case answer
         /// The request is passed on; its answer never comes and nothing ends.
         case silence
-        /// The request is passed on; instead of its answer comes that there was no room.
+        /// The request is passed on; its answer is replaced by etcd's error for a full database.
         case noRoom
         /// The request waits here until ``CuttingProxy/release()``.
         case hold
@@ -23,7 +23,7 @@ final class CuttingProxy: Sendable {
         var done = 0
     }
 
-    /// As the gateway of etcd 3.4 says it.
+    /// The response of etcd 3.4's gateway when the database is full.
     private static let noRoom: [UInt8] = {
         let body = #"{"error":"etcdserver: mvcc: database space exceeded","code":8}"#
         let head = """
@@ -179,7 +179,7 @@ final class CuttingProxy: Sendable {
     private final class ResponseFilter: Sendable {
         private let state = Mutex<(cut: Cut?, isAnswered: Bool)>((nil, true))
 
-        /// Whether the client's bytes begin a request, as the first ones after an answer do.
+        /// Records that the client has sent bytes, and returns whether they begin a new request.
         func noteClientBytes() -> Bool {
             state.withLock { state in
                 defer { state.isAnswered = false }
@@ -189,6 +189,7 @@ final class CuttingProxy: Sendable {
 
         func start(_ cut: Cut) { state.withLock { $0.cut = cut } }
 
+        /// Records that the server has answered, and returns the cut to apply, if any.
         func answer() -> Cut? {
             state.withLock { state in
                 state.isAnswered = true

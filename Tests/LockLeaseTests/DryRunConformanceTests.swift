@@ -48,6 +48,7 @@ import Vocabulary
                 running: obstacle == .runningQuota ? 1 : nil,
                 starts: obstacle == .startsQuota ? 1 : nil
             )
+            // The pool has one slot, except when its rate of one start an hour is to be the limit.
             try await fixture.store.post([
                 PoolLimit.write(obstacle == .rate ? 9 : 1, for: pool), quota.write(for: "default"),
                 PoolLimit.write(rate: obstacle == .rate ? rate : nil, for: pool),
@@ -105,9 +106,11 @@ import Vocabulary
         )
         let start = try #require(dryRun.jobs[job.uid]?.starts.first)
         #expect(start.refusal == expected)
+        // Only in these two cases does a run of "other" hold a slot of the pool.
         let used = [.deletedJobInPool, .rate].contains(obstacle) ? 1 : 0
         #expect(dryRun.pools[Self.pool]?.used == used)
         #expect(try await fixture.store.runs(inPool: Self.pool).count == used)
+        // Only a retry counts as a repetition; manual starts and the backfill do not.
         let repetitions = try await fixture.store.waitingRepetitions(of: [job.uid, backlog.uid])
         #expect(repetitions == (start.pendingStart.key.attempt > 1 ? [start.pendingStart] : []))
         let outcome = try await fixture.claim(

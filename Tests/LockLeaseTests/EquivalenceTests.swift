@@ -47,8 +47,7 @@ private struct Pair {
     var grants: [(session: SessionID, grant: Grant)] = []
     /// How far the events of both were read.
     var seen: (model: EventPosition?, real: EventPosition?)
-    /// The back end's id for each of the model's pending starts: how they are numbered is its own
-    /// affair.
+    /// Maps the model's ids of pending starts to the back end's, since each numbers its own.
     var startIDs: [PendingStartID: PendingStartID] = [:]
     /// Sent again now and then, as after a lost answer.
     var lastCall: (name: String, call: Call)?
@@ -86,7 +85,7 @@ private struct Pair {
         let waiting = await model.pendingStarts(in: nil, limit: 1_000)
         // The call has made new pending starts, whose ids in both stores must be paired.
         if waiting.contains(where: { startIDs[$0.id] == nil }) {
-            // What one call makes has rising ids in both.
+            // Both stores number a call's new starts in the same order, so sorting pairs them.
             let known = Set(startIDs.values)
             let theirs = try await real.pendingStarts(.tenant(nil), limit: 1_000).pendingStarts.map(
                 \.id
@@ -250,7 +249,7 @@ private struct Pair {
     }
 
     private mutating func anySession() -> SessionID {
-        sessions.randomElement(using: &random) ?? SessionID(77)
+        sessions.randomElement(using: &random) ?? SessionID(77)  // Any id will do if none is known.
     }
 
     private mutating func renew() -> (String, Call) {
@@ -268,6 +267,7 @@ private struct Pair {
     private mutating func expire() async throws -> (String, Call) {
         let session = anySession()
         let seen = await model.sessions().first { $0.id == session }?.beat ?? Beat(0)
+        // Half of the calls pass an outdated beat.
         let beat = Beat(seen.rawValue - Int64.random(in: 0...1, using: &random))
         return ("expire", { "\(try await $0.expire(session, observed: beat))" })
     }
@@ -287,6 +287,7 @@ private struct Pair {
         var items: [ClaimItem] = []
         for job in jobs.shuffled(using: &random).prefix(2) {
             let at = await model.cursors(of: [job.uid])[job.uid] ?? StoreFixture.start
+            // One claim in nine deliberately begins a second after the job's cursor.
             let from = at.advanced(by: .seconds(Int.random(in: 0..<9, using: &random) == 0 ? 1 : 0))
             let count = Int64.random(in: 0...3, using: &random)
             let cause: Cause = Bool.random(using: &random) ? .catchUp : .schedule
@@ -298,6 +299,7 @@ private struct Pair {
                 )
             }
             let end = from.advanced(by: .seconds(count + 2))
+            // Each claim has `count` runs, one a second, and then skips two more seconds.
             let skip = SkipRange(
                 from: from.advanced(by: .seconds(count)),
                 through: end,
@@ -358,6 +360,7 @@ private struct Pair {
         let states: [RunState] = [.succeeded, .failed, .failed, .timedOut, .killed]
         var session = anySession()
         let completions = grants.shuffled(using: &random).prefix(2).map { owner, grant in
+            // The call uses the last run's session, which may not own the other run.
             session = owner
             let wrong = Int.random(in: 0..<10, using: &random) == 0
             return Completion(
@@ -448,6 +451,7 @@ private struct Pair {
             parts.append("\(outlook) \(counts)")
             parts.append("\(try await store.pulse())")
             let head = list.position.revision
+            // Pruning keeps the last 10 commits, so both stores still have those after `floor`.
             let floor = Revision(epoch: head.epoch, sequence: max(10, head.sequence) - 10)
             parts.append("\(try await store.changes(after: floor, limit: 100))")
             return parts.joined(separator: "\n")

@@ -106,6 +106,7 @@ import Vocabulary
         try await post(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
         try await post(settings, "/v3/auth/enable", "{}")
         (settings.user, settings.password) = ("root", "r")
+        // etcd refuses a user whose client certificate has a common name; the error says so.
         let named = await outcomeOfSession(settings)
         #expect(named.contains("CommonName of client") && named.contains("without a common name"))
     }

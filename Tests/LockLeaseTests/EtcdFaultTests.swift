@@ -14,11 +14,11 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `A lost response from etcd` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
-    /// Behind the proxy; it never gives up waiting for an answer.
+    /// A store that connects through the proxy, and has no timeout.
     let store: EtcdLeaseStore
-    /// Beside it.
+    /// A store that connects directly, to see what etcd really holds.
     let direct: EtcdLeaseStore
-    /// Those of ``store``.
+    /// The settings of ``store``.
     let settings: EtcdSettings
 
     init() throws {
@@ -65,6 +65,8 @@ import Vocabulary
     /// Makes `call` with its answer lost, and verifies the store again.
     ///
     /// Two answers are dropped, since curl sends a request once more when a kept connection breaks.
+    /// A cut selects requests by a word in their JSON: `request_put` is a write, `request_range` a
+    /// read in a transaction, and `request_txn` a nested transaction.
     private func loseAnswer(_ call: () async throws -> some Sendable) async throws {
         // Without ids in reserve, the lost answer would be that of the request for ids.
         try await store.reserveStartIDs(for: 1)
@@ -118,7 +120,8 @@ import Vocabulary
         proxy.cut("request_txn", to: .hold)
         let call = Task { try await store.timers(order, posting: []) }
         try await requireEventually { proxy.cutCount == 1 }
-        // Only reads fail from here on, which alone would change nothing.
+        // The held write succeeds, and the read before the second write fails. A failed read alone
+        // would mean that nothing has changed.
         proxy.cut("request_range", times: .max)
         proxy.release()
         do {
@@ -146,7 +149,7 @@ import Vocabulary
         #expect(first.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(1)])
         #expect(try await store.claim(session, id: id, items: items) == first)
         #expect(try await direct.runs(RunFilter()).count == 2)
-        // Another request has lost.
+        // A claim with another request id finds both times taken.
         let other = try await direct.claim(session, id: RequestID("other"), items: items)
         #expect(
             other == [.taken(cursor: StoreFixture.at(60)), .taken(cursor: StoreFixture.at(60))]
@@ -195,13 +198,14 @@ import Vocabulary
         try await loseAnswer { try await store.addManualStart(job.key, id: asked, author: "ann") }
         let start = try await store.addManualStart(job.key, id: asked, author: "ann")
         #expect(try await direct.pendingStarts(of: job.uid).map(\.id).contains(start.id))
+        // The retry from above, and one manual start.
         #expect(try await direct.pendingStarts(of: job.uid).count == 2)
     }
 
     @Test func `that curl retries automatically changes no outcome`() async throws {
         let dead = try await direct.openSession(StoreFixture.node("dead"), term: .seconds(10))
         _ = try await store.identify()
-        // Each is done the first time and found done the second time.
+        // Each cut drops one answer. curl resends the request, which finds its work already done.
         proxy.cut("request_put")
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         #expect(proxy.cutCount == 1)

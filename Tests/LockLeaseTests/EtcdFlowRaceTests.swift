@@ -29,7 +29,8 @@ import Vocabulary
 
     /// A fixture, and a second process, `slow`, behind the proxy.
     ///
-    /// After a conflict `slow` decides anew, up to `rounds` times in all.
+    /// After a conflict `slow` decides anew, up to `rounds` times in all. With one round, a call
+    /// that succeeds has therefore had no conflict.
     private func open(
         _ specs: [String: Value],
         rounds: Int = 40
@@ -78,6 +79,7 @@ import Vocabulary
             try await flows.fixture.finish(flows.session, run, as: .failed)
             _ = try await flows.fixture.put("another")
         }
+        // The two followers are due, and so is the retry of `plain`.
         #expect(try await flows.dueJobs() == ["b", "plain", "y"])
         #expect(Set(try await flows.fixture.dueStarts().map(\.id)).count == 3)
     }
@@ -104,7 +106,7 @@ import Vocabulary
         let id = RequestID("claim")
         await expectFailure(\.isUnknown) {
             try await race({ try await slow.claim(flows.session, id: id, items: items) }) {
-                // Takes the fence that the claim has in mind.
+                // A manual run of `x` takes fence 1, which the held claim was going to grant.
                 _ = try await flows.fixture.store.addManualStart(
                     StoreFixture.key("x"),
                     id: flows.fixture.request(),
@@ -114,6 +116,7 @@ import Vocabulary
             }
         }
         let second = try await flows.fixture.other.claim(flows.session, id: id, items: items)
+        // The run of `a` was written with fence 1; that of `x` is decided again, and gets 2.
         #expect(second.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(2)])
         #expect(try await flows.fixture.other.claim(flows.session, id: id, items: items) == second)
     }
@@ -156,6 +159,7 @@ import Vocabulary
         #expect(try await flows.dueJobs() == ["d"])
     }
 
+    /// 150 followers are more than the 128 conditions that an etcd transaction may have.
     @Test(arguments: [1, 150])
     func `a follower that is paused meanwhile is not started, among however many`(
         _ count: Int
@@ -212,6 +216,7 @@ import Vocabulary
         let ours = try await flows.claimScheduled("a")
         holdNextCommit()
         async let ended: Void = flows.end(ours, by: slow)
+        // Each of these claims makes the held commit conflict; its next attempt is held again.
         for minute: Int64 in 2...3 {
             try await requireEventually { proxy.cutCount == 1 }
             try await flows.claimScheduled("a", minute: minute)
@@ -220,6 +225,7 @@ import Vocabulary
         }
         try await requireEventually { proxy.cutCount == 1 }
         async let later = flows.claimScheduled("a", minute: 4)
+        // The end has reserved its turn, and the later claim has queued behind it.
         try await requireEventually { try await reservations(in: fast) == 2 }
         // Another chain is not held up by the queue.
         #expect(try await flows.claimScheduled("x").count == 1)

@@ -21,6 +21,7 @@ import Vocabulary
     @Test func `fails over, and retries the failed one only after a back-off`() {
         var selector = EndpointSelector(["a", "b"], first: 0)
         _ = selector.recordSuccess("a", cluster: 7)
+        // The jitter scales the first back-off of 50 ms: `a` rests for 50 ms, and `b` for 25 ms.
         selector.recordFailure("a", at: at(0), jitter: 1)
         #expect(selector.next(at: at(0)).name == "b")
         selector.recordFailure("b", at: at(0), jitter: 0.5)
@@ -39,6 +40,7 @@ import Vocabulary
         #expect(selector.next(at: at(101)).name == "b")
         selector.recordFailure("b", at: at(104), jitter: 1)
         selector.recordFailure("b", at: at(104), jitter: 1)
+        // The fifth failure of `b` makes it rest for 800 ms, and so beyond the end for `a`.
         selector.recordFailure("b", at: at(104.9), jitter: 1)
         #expect(selector.next(at: at(105.1)).name == "a")
     }
@@ -64,6 +66,7 @@ import Vocabulary
                 == date.advanced(by: .seconds(99))
         )
         bound.record(date, ofRequestSentAt: sent)
+        // The date names a whole second, so a clock may be up to 1,000 ms ahead of it.
         for ahead in [-3_600_000, 0, 999, 1_000] {
             let wall = date.advanced(by: .milliseconds(ahead))
             #expect(bound.bounded(wall, at: sent) == wall)

@@ -7,6 +7,9 @@ import Vocabulary
 
 /// Races between a decision and its write: the request is held back until others have committed.
 ///
+/// A session's `Beat` starts at 0, and rises with each claim and renewal. `expire` succeeds only
+/// if it is given the current one.
+///
 /// Each test covers one condition, and was seen to fail without it: the cursor's, the policy's, the
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
 /// takeover; the version in an expiry; the head's in a commit; and that runs are cached no longer
@@ -73,6 +76,7 @@ import Vocabulary
         _ call: @escaping @Sendable (EtcdLeaseStore) async throws -> Answer,
         against others: () async throws -> Void
     ) async throws -> Answer {
+        // Initialize the store first, so that the write that is held back belongs to `call`.
         _ = try await slow.identify()
         proxy.cut("request_put", to: .hold)
         async let answer = call(slow)
@@ -180,6 +184,7 @@ import Vocabulary
             #expect(isExpired && lost.count == 1)
         }
         #expect(outcomes == [.recorded(retry: nil)])
+        // The late success replaces the loss, and withdraws the retry that the takeover queued.
         #expect(try await fast.run(RunID("run"))?.ending.replacesLoss == true)
         #expect(try await fast.pendingStarts(of: job.uid).isEmpty)
     }
@@ -235,6 +240,7 @@ import Vocabulary
         let claimed = try await slow.claim(session, id: RequestID("claim"), items: items)
         let order = KillOrder(run: RunID("run"), author: "ann", grace: nil, requestedAt: clock.now)
         _ = try await fast.kill(order)
+        // This reloads the job, while `slow` has last seen the run without the kill order.
         _ = try await slow.cursors(of: [job.uid])
         let completion = Completion(
             run: RunID("run"),
@@ -259,6 +265,7 @@ import Vocabulary
             change: .put(body: [], policy: StoreFixture.policy())
         )
         _ = try await fast.commit([edit], id: RequestID("2"), author: "ann")
+        // Reserving ids is a write too; do it now, so that the start's own write is held back.
         try await slow.reserveStartIDs(for: 1)
         var first: PendingStart?
         let second = try await race({

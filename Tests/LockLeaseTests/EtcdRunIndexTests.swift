@@ -63,6 +63,7 @@ import Vocabulary
         await #expect(throws: StoreError.self) { try await ids { _ in } }
 
         try await fixture.finish(first, late, as: .failed)
+        // The index learns of the end of `late` only at the end of the first pass.
         for _ in ["from the history", "from the index"] {
             #expect(try await ids { $0.states = [.failed] } == [late.run, failed])
             #expect(try await ids { $0.node = NodeName("b") } == [failed])
@@ -78,6 +79,8 @@ import Vocabulary
         // With its small pages, `store` would need several updates.
         try await #require(fixture.store as? EtcdLeaseStore).updateRunIndex()
         // One run in the middle is replaced by another, which the index does not know yet.
+        // It has the scheduled time 1,490 s, and so belongs to the page that ends at 1,500 s.
+        // Its new id is later than all others, of which the last is from 3,990 s.
         var newer = runs[149]
         newer.id = RunID(RunID.first(at: StoreFixture.at(3_999)))
         try await store.restore(past: [.ended(newer)])

@@ -96,6 +96,7 @@ import Vocabulary
         settings.callTimeout = .deadline
         let stores = (0..<2).map { [settings] _ in EtcdLeaseStore(settings) }
         let job = try await put(stores[0])
+        // All the times to be claimed are now in the past.
         clock.advance(by: .seconds(100_000))
         let count = 300
         let grants = try await withThrowingTaskGroup(of: [Grant].self) { group in
@@ -161,6 +162,7 @@ import Vocabulary
         try await requireEventually {
             await outcomeText { try await put(witnessed, id: "3") }.contains("until you accept")
         }
+        // The second edit was lost with the restore, and the third was refused.
         #expect(try await store.object(job.key)?.version == Version(1))
         _ = try await witnessed.acceptHistory()
         #expect(try await put(witnessed, id: "4").revision > job.revision)
@@ -174,6 +176,7 @@ import Vocabulary
         defer { withExtendedLifetime(server) {} }
         let store = EtcdLeaseStore(modified(server.settings()) { $0.quotaBytes = 8 << 20 })
         let job = try await put(store).uid
+        // A timer counts three times its size, so four do not fit in three quarters of the quota.
         let plan = TimerPlan(
             due: .epoch,
             data: TimerData(payload: String(repeating: "x", count: 800_000))
@@ -247,6 +250,7 @@ import Vocabulary
         let store = EtcdLeaseStore(try EtcdServer.share().settings())
         func edits(_ change: (String) -> ObjectEdit.Change) -> [ObjectEdit] {
             (0..<600).map { number in
+                // Numbers of equal length make the names sort in this order.
                 let name = "job-\(1_000 + number)"
                 return ObjectEdit(
                     key: StoreFixture.key(name),
@@ -293,6 +297,7 @@ import Vocabulary
 
     @Test func `whose prefix holds something else is left alone`() async throws {
         let server = try EtcdServer.share()
+        // Each call of `settings()` gives a new prefix, so this store is apart from those below.
         let owner = EtcdLeaseStore(server.settings())
         _ = try await put(owner)
         // A store of ours below the prefix of another: its keys are something else to that one.

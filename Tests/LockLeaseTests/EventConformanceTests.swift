@@ -88,7 +88,7 @@ import Vocabulary
         for outcome in outcomes {
             won.append(.claimed(try #require(try await fixture.store.run(outcome.grant().run))))
         }
-        // The event has the run as it was then.
+        // Finishing a run must not change its claim event, which has the run as it was claimed.
         try await fixture.finish(mine, outcomes[0].grant())
         let reported = try await fixture.other.events(after: start, limit: 10)?.first?.events ?? []
         #expect(reported.count == won.count && won.allSatisfy(reported.contains))
@@ -123,6 +123,8 @@ import Vocabulary
         try await fixture.finish(session, grant)
         let old = try #require(try await fixture.store.events(after: start, limit: 10))
         let second = try await fixture.claimRun(session, job, from: 60, at: 1_000)
+        // Events are kept for 900 s, so the two at second 60 are pruned. Only a reader that has
+        // seen both can continue; the others get `nil`.
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.events(after: start, limit: 10) == nil)
         #expect(try await fixture.store.events(after: old[0].position, limit: 10) == nil)

@@ -63,6 +63,7 @@ import Vocabulary
         let total = chains.count * minutes.count
         try await withThrowingDiscardingTaskGroup { group in
             for chain in chains {
+                // One task for each chain claims and ends the runs of its first job.
                 let store = chain.isMultiple(of: 2) ? fixture.store : fixture.other
                 let job = try #require(flows.jobs["a\(chain)"])
                 group.addTask {
@@ -77,6 +78,7 @@ import Vocabulary
                     }
                 }
             }
+            // Meanwhile three claimants race for the followers, whose pool has two slots.
             for store in [fixture.store, fixture.other, fixture.other] {
                 group.addTask {
                     while await started.keys.count < total {

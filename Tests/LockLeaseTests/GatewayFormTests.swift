@@ -66,7 +66,7 @@ import Vocabulary
         }
     }
 
-    /// As etcd counts: a level has what the levels around it have left.
+    /// The steps that etcd counts against its limit: those of a level, plus its largest subtree.
     private func budget(of steps: [KeyOperation]) -> Int {
         let inner = steps.map { step -> Int in
             guard case .nested(let inner) = step else { return 0 }
@@ -78,6 +78,7 @@ import Vocabulary
     @Test func `ends a prefix range after all keys with that prefix`() {
         #expect(EtcdKey("a/").prefixEnd == Array("a0".utf8))
         #expect(EtcdKey([1, 0xFF, 0xFF]).prefixEnd == [2])
+        // To etcd, a range end of one zero byte means that there is no upper bound.
         #expect(EtcdKey([0xFF]).prefixEnd == [0])
     }
 }

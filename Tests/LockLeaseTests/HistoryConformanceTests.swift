@@ -33,6 +33,7 @@ import Vocabulary
         )
         let idle = try await fixture.put("idle")
         let run = try await fixture.claimRun(session, busy)
+        // At 60 s this claim is early and changes nothing. At 180 s it queues behind the open run.
         _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [60 + 60], to: 120))
         fixture.advance(to: 180)
         _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [120]))
@@ -48,6 +49,7 @@ import Vocabulary
         )
         let unknown = SkipRange(from: StoreFixture.start, through: now, count: 0, reason: .history)
         #expect(try await fixture.skips(idle) == [unknown])
+        // One skip is for the queued start at 120 s, and one for the times from then until now.
         #expect(try await fixture.skips(busy).map(\.reason) == [.history, .history])
         #expect(try await fixture.skips(busy).first?.through == StoreFixture.at(120))
         // And from here on all is as before.

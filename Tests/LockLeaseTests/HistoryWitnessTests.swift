@@ -223,6 +223,7 @@ import Vocabulary
         writes: 50
     )
 
+    /// A checkpoint to compare with `mark`, which is `mark(2, 9, 50)`.
     private func mark(_ epoch: UInt32, _ sequence: UInt64, _ writes: Int64) -> HistoryCheckpoint {
         HistoryCheckpoint(
             storeID: "s",

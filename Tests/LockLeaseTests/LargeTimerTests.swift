@@ -29,6 +29,7 @@ import Vocabulary
             }
             #expect(found.sorted() == keys + ["small"])
         }
+        // Each claim wins only one large timer, and asks for the next claim at once.
         var grants: [Grant] = []
         for key in keys {
             let outcome = try await timers.claim()
@@ -77,6 +78,8 @@ import Vocabulary
             (1...10).count { _ in space.reserve(10, for: tenant) }
         }
         // A tenant must leave as much space free as it uses, so `a` stops before all is taken.
+        // Of 300 bytes, `a` holds 30 and each timer takes 30. A fifth would give `a` 180 with 150
+        // free; then a fourth would give `b` 120 with 60 free.
         #expect(counts == [4, 3])
     }
 }

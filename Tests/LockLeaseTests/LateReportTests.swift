@@ -49,6 +49,7 @@ import Vocabulary
         let session = try await fixture.session()
         let grant = try await fixture.claimRun(session, fixture.put())
         try await fixture.store.closeSession(session)
+        // The report is sent twice, but adds only one attempt.
         for _ in 1...2 { try await fixture.finish(session, grant, as: .returned) }
         #expect(try await fixture.dueStarts().map(\.key.attempt) == [2])
     }
@@ -68,6 +69,8 @@ import Vocabulary
             ending: .unexplained,
             retryDelay: .zero
         )
+        // The loss queues a repetition, and a duplicate of it changes nothing. The late success
+        // then completes the timer.
         for (end, state) in [(loss, TimerState.waiting), (loss, .waiting), (success, .done)] {
             _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
             #expect(try await timers.timer().state == state)
@@ -84,6 +87,7 @@ import Vocabulary
             ["a": shards > 1 ? ["shards": .integer(shards)] : [:], "b": ["after": "a"]]
         )
         let grants = try await flow.claimScheduled("a") + flow.claimDue("a")
+        // Of three shards, the first succeeds. `suffix(2)` is the other two, or the only run.
         if shards > 1 { try await flow.end(grants.prefix(1)) }
         try await flow.fixture.store.closeSession(flow.session)
         #expect(try await flow.skips("b") == [.after])
@@ -126,6 +130,7 @@ import Vocabulary
         try await flow.fixture.store.closeSession(flow.session)
         var heir = flow
         heir.session = try await flow.fixture.session("heir")
+        // Both shards of the next scheduled time start before the late report arrives.
         #expect(try await (heir.claimScheduled("a", minute: 2) + heir.claimDue()).count == 2)
         try await flow.end(grants, as: .returned)
         #expect(try await flow.dueJobs() == [])

@@ -23,11 +23,13 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let fixture = try StoreFixture(backEnd)
+        // The ledger is read in pages of 500, so these keys take two pages.
         let keys = (Int64(0)..<600).map { "a/\($0.ledgerKey)" }
         try await fixture.store.post(
             keys.map { .put($0, [1]) } + [.expect("b", nil), .put("b", [2])]
         )
         await #expect(throws: StoreError.ledgerChanged("b")) {
+            // "b" exists, so the expectation fails and the first key must not be removed.
             try await fixture.other.post([.remove(keys[0]), .expect("b", nil)])
         }
         try await fixture.other.post([.expect("b", [2]), .expire("a/", at: StoreFixture.at(10))])
@@ -38,6 +40,8 @@ import Vocabulary
     }
 
     /// The second round of the loop repeats each call, which changes nothing.
+    ///
+    /// The log is newest first, and has neither the refused call nor the repeated ones.
     @Test(arguments: BackEnd.allCases)
     func `records a call if and only if the call changed something`(
         _ backEnd: BackEnd

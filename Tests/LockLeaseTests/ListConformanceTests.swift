@@ -109,6 +109,7 @@ import Vocabulary
         fixture.advance(to: 90)
         let second = try await fixture.put("a", expecting: .absent)
         #expect(second.uid != first.uid)
+        // The deletion was version 2.
         #expect(second.version == Version(3))
         #expect(second.createdAt == StoreFixture.at(90))
         let after = try await fixture.claimRun(session, second, from: 90, at: 120)
@@ -131,6 +132,7 @@ import Vocabulary
         let rest = try await fixture.store.snapshot(after: first.records[2].key, limit: 3)
         #expect(rest.records.map(\.key.name) == ["d"])
         #expect(rest.position == first.position)
+        // There were four creations and one deletion.
         #expect(first.position.revision.sequence == 5)
     }
 

@@ -3,6 +3,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Overlap` {
+    /// The skip of the one time `seconds`; a range excludes its `from`, a millisecond earlier.
     static func skipped(_ seconds: Int64, _ reason: SkipReason) -> SkipRange {
         let through = StoreFixture.at(seconds)
         return SkipRange(

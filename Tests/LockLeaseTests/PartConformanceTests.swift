@@ -25,6 +25,7 @@ import Vocabulary
         try await flow.claimDue()
         let window = try await flow.claimDue()
         #expect(window.count == 256)
+        // All but the first succeed, then the remaining four; the first fails last.
         try await flow.end(window.dropFirst())
         try await flow.end(flow.claimDue())
         try await flow.end(window.prefix(1), as: .failed)
@@ -45,9 +46,10 @@ import Vocabulary
             ["a": [:], "b": ["after": "a", "shards": 3, "retries": 1]]
         )
         try await flow.end(flow.claimScheduled("a"))
-        try await flow.claimDue()
+        try await flow.claimDue()  // This only divides the start into shards.
         let parts = try await flow.claimDue()
         let start = try await flow.fixture.store.eventHead()
+        // One shard fails, and so does its retry; then the other two succeed.
         try await flow.end(parts.prefix(1), as: .failed)
         try await flow.end(flow.claimDue(), as: .failed)
         try await flow.end(parts.dropFirst())
@@ -70,6 +72,7 @@ import Vocabulary
         flow.claimContext.nodes = (1...50).map { NodeName("n\($0)") }
         try await flow.claimScheduled("a")
         #expect(try await flow.dueJobs().count == 50)
+        // The claims come from n1, which gets only its own shard, and then the retry of that.
         try await flow.end(flow.claimDue(), as: .failed)
         let own = try await flow.claimDue()
         #expect(own.map(\.cause) == [.shard(on: NodeName("n1"))])
@@ -119,7 +122,7 @@ import Vocabulary
             PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
         ])
         for name in ["a", "b"] { try await flow.claimScheduled(name) }
-        flow.fixture.advance(to: 62)
+        flow.fixture.advance(to: 62)  // The slot is reserved for `b` for only two seconds.
         for _ in 1...3 { try await flow.end(flow.claimDue("a")) }
         #expect(try await flow.dueJobs() == ["b"])
     }
@@ -132,7 +135,7 @@ import Vocabulary
         #expect(try await flow.claimDue().isEmpty)
         #expect(try await flow.skips("a").isEmpty)
         flow.claimContext.nodes = [NodeName("n1")]
-        try await flow.claimDue()
+        try await flow.claimDue()  // This only divides the start into shards.
         #expect(try await flow.claimDue().map(\.cause) == [.shard(on: NodeName("n1"))])
     }
 

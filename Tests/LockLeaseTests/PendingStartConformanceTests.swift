@@ -132,6 +132,7 @@ import Vocabulary
         #expect(grant.key == pendingStart.key)
         #expect(grant.digest == job.digest)
         let late = try await fixture.claim(second, fixture.item(job, pendingStart))
+        // A manual start does not move the job's cursor.
         #expect(late == .taken(cursor: StoreFixture.start))
         #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: StoreFixture.start])
     }
@@ -201,6 +202,7 @@ import Vocabulary
         try await fixture.finish(session, grant)
         let pulse = try await fixture.store.pulse().pendingStarts
         _ = try await fixture.put(policy: StoreFixture.policy(retries: 1))
+        // Resuming the job raises the pulse, since its retry can be claimed again.
         #expect(try await fixture.store.pulse().pendingStarts > pulse)
         #expect(try await fixture.dueStarts() == [retry])
     }
@@ -216,6 +218,7 @@ import Vocabulary
         try await fixture.finish(session, failed, as: .failed, retryDelay: .seconds(30))
         fixture.clock.advance(by: .seconds(30))
         let retry = try #require(await fixture.dueStarts().first)
+        // The retry is due at 90 s. Set the clock back to 60 s, so that the claim is early.
         fixture.clock.advance(by: .seconds(-30))
         let early = try await fixture.claim(session, fixture.item(job, retry))
         #expect(early == .early(clock: StoreFixture.at(60)))
@@ -257,6 +260,7 @@ import Vocabulary
         fixture.clock.advance(by: .milliseconds(1))
         _ = try await fixture.store.addManualStart(one.key, id: fixture.request(), author: "ann")
         try await fixture.finish(session, grant)
+        // Three starts of "many" are waiting, but it has capacity for only one.
         #expect(try await fixture.store.dueStarts(perJob: 2).map(\.name) == [many.key, one.key])
     }
 

@@ -16,7 +16,8 @@ import Vocabulary
             fixture.put(policy: StoreFixture.policy(retries: 1))
         )
         try await fixture.finish(session, run, as: .failed, retryDelay: .seconds(10))
-        let due = StoreFixture.at(70)
+        let due = StoreFixture.at(70)  // The run fails at 60 s, and its retry waits 10 s.
+        // Each reading advances the clock, so the retry can come due in the middle of a call.
         fixture.clock.step = .milliseconds(1)
         for early in 0...4 {
             fixture.clock.set(to: due.advanced(by: .milliseconds(-early)))

@@ -55,6 +55,7 @@ import Vocabulary
         }
         _ = try await store.takeOver(flow.session, by: heir, limit: 100)
         #expect(try await store.sessions().allSatisfy { $0.openRuns == 0 })
+        // This report from the former session is stale, and must not close the run.
         try await flow.end([first])
         let next = try await adopt(flow, by: heir)
         #expect(try await store.renew(heir).kills.map(\.run) == [next.run])
@@ -67,12 +68,14 @@ import Vocabulary
             ["a": Self.spec.with(["retries": 1]), "b": ["after": "a"]]
         )
         var run = try #require(try await flow.claimScheduled("a").first)
+        // Either end only leaves the run unwatched: it still blocks overlaps, and nothing is due.
         for (minute, state) in [(Int64(2), RunState.returned), (3, .lost)] {
             try await flow.end([run], as: state)
             #expect(try await flow.claimScheduled("a", minute: minute) == [])
             #expect(try await flow.dueJobs() == [])
             run = try await adopt(flow, by: flow.session)
         }
+        // The one retry is still available, and has a second Pod.
         try await flow.end([run], as: .failed)
         try await flow.end(flow.claimDue())
         #expect(try await flow.dueJobs() == ["b"])

@@ -19,6 +19,7 @@ import Vocabulary
 
     init() throws {
         let fresh = PostgresServer.direct(try PostgresServer.freshURL())
+        // The role is named after the fresh schema, which is the URL's last parameter.
         role = String(try #require(fresh.split(separator: "=").last))
         url = "postgres://\(role):first@\(try #require(fresh.split(separator: "@").last))"
         admin = try PostgresFixture.connection(to: fresh)
@@ -61,6 +62,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A restore shows as a table with a new OID, or as a write counter that went down.
         "ALTER TABLE meta RENAME TO old; CREATE TABLE meta AS TABLE old",
         "UPDATE meta SET writes=0",
     ])
@@ -98,6 +100,7 @@ import Vocabulary
                 group.addTask { try await store.post([.put("welcomed", [1])]) }
             }
         }
+        // Each of the ten renewals counts as one heartbeat.
         #expect(try await store.sessions().map(\.beat) == [Beat(10)])
         #expect(try await store.examine().map(\.code) == ["store-connection-refused"])
         #expect(

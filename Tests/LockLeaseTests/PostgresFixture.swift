@@ -44,6 +44,7 @@ struct PostgresFixture {
 
     static func connection(to url: String) throws -> Connection {
         let plain = PostgresServer.direct(String(url.split(separator: "?")[0]))
+        // The name has the form rota@HOST/PID, so the connection looks like another member.
         let connection = try Connection(
             to: ServerAddress(plain, defaults: ["application_name": "rota@elsewhere/7"]),
             within: .deadline,

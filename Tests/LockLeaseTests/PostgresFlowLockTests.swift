@@ -39,6 +39,7 @@ struct PostgresFlowLockTests {
         _ = try member.run([Step("BEGIN")] + steps, until: PostgresFixture.soon)
     }
 
+    /// The statements that lock the flows of `tenant`; `identify` loads the key space of the locks.
     private func locks(of tenant: String) async throws -> [Step] {
         _ = try await postgres.other.identify()
         return await postgres.other.flowLocks(of: [tenant])
@@ -72,6 +73,7 @@ struct PostgresFlowLockTests {
         #expect(try await flows.dueJobs() == ["b"])
     }
 
+    /// `visible` counts the later claim's events that can be read while `statement` is uncommitted.
     @Test(arguments: [
         ("SELECT pg_current_xact_id()", 1), ("INSERT INTO event(at, body) VALUES(0, '')", 0),
     ])
@@ -133,6 +135,7 @@ struct PostgresFlowLockTests {
 
     @Test func `a delivery waits for the same request under its other key`() async throws {
         let job = try #require(flows.jobs["a"])
+        // Each order has the other's key as its alias. The shared alias token selects the lock.
         let orders = [("body", "id"), ("id", "body")].map { key, alias -> TimerOrder in
             var setting = TimerSetting(.after(.zero), requestToken: 1)
             setting.alias = TimerSetting.Alias(TimerKey(alias), requestToken: 77)
@@ -169,7 +172,9 @@ struct PostgresFlowLockTests {
                 return created
             }.place
         }
+        // Both threads are taken when "c" comes, so it shares the less busy one.
         #expect(["a", "a", "b", "c"].map(enter) == [0, 0, 1, 1])
+        // Both calls of "a" end, which frees its thread for "d".
         for _ in 0..<2 { threads.leave(0, for: "a") }
         #expect(enter("d") == 0)
         #expect(created == 2)

@@ -7,6 +7,10 @@ import Vocabulary
 
 /// Which locks of one process another one waits for, and for how long.
 ///
+/// A job's row in `cursor` has a counter, `turn`, that each change raises; `SET turn=turn` only
+/// locks the row. The schema's advisory lock guards the job list. Connections from
+/// `fixture.connection()` stand for another process, named `rota@elsewhere/7`.
+///
 /// Mutations that these tests were seen to catch: the lock of the list left out, or calendars not
 /// rechecked under it; cursors written without checking their turn; a claim that does not check its
 /// session while it commits; a pending start or a kill that leaves its job's turn unchanged.
@@ -54,7 +58,7 @@ import Vocabulary
             term: .seconds(10)
         )
         let start = try await fixture.other.eventHead()
-        // Has its number, and commits last.
+        // This transaction takes its number first and commits last. Its batch has no events.
         let slow = try fixture.connection()
         _ = try slow.run(
             [
@@ -70,6 +74,7 @@ import Vocabulary
         #expect(try await fixture.store.eventHead() <= start)
         _ = try slow.run([Step("COMMIT")], until: soon)
         let told = try await fixture.store.events(after: start, limit: 10)
+        // The empty batch of the slow transaction precedes that of the claim.
         #expect(told?.map(\.events.count) == [0, 1])
     }
 
@@ -109,7 +114,8 @@ import Vocabulary
         try await requireEventually {
             try other.run([isWaiting], until: soon)[0].first?.integer(0) == 1
         }
-        // The edit holds a and waits for b; now b waits for a, and the server picks the edit.
+        // The edit holds `a` and waits for `b`; now `other` waits for `a`. The server aborts the
+        // edit, since `other` has the longer `deadlock_timeout`.
         _ = try other.run(
             [
                 Step("UPDATE cursor SET turn=turn WHERE uid=$1", [.text(jobs[0].uid.text)]),

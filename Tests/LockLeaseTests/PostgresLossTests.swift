@@ -90,7 +90,7 @@ import Vocabulary
         await expectFailure(\.isUnavailable) {
             try await fixture.store.claim(session, id: RequestID("lost"), items: items)
         }
-        // A transaction that was begun before does not go on on a connection that is made now.
+        // The interrupted transaction must not continue on the new connection.
         _ = try await fixture.store.identify()
         #expect(try await fixture.other.runs(RunFilter()).isEmpty)
     }
@@ -134,6 +134,7 @@ import Vocabulary
             requestedAt: fixture.clock.now
         )
         _ = try await fixture.resendingAfterLostAnswer { try await $0.kill(order) }
+        // The kill has cancelled the run's retry, which leaves only the manual start.
         #expect(try await fixture.other.pendingStarts(of: job.uid).map(\.id) == [start.id])
         let edit = ObjectEdit(
             key: StoreFixture.key("other"),

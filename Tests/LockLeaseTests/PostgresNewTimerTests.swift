@@ -30,10 +30,12 @@ struct PostgresNewTimerTests {
     @Test func `the first round trip is the commit`() async throws {
         #expect(try await set(["a", "b"]).added == 2)
         #expect(try await storedCount() == 3)
+        // The proxy drops the next request. The outcome is unknown only if that was the commit.
         fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnknown) { try await set(["c"]) }
     }
 
+    /// `capacity` limits only new timers, so 1 is enough.
     @Test(arguments: [1, 9])
     func `an existing key is kept, and the others are created once`(capacity: Int) async throws {
         let outcome = try await set(["a", "first"], capacity: capacity)

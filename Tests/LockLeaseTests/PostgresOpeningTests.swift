@@ -47,7 +47,7 @@ import Vocabulary
                 skips: []
             )
         )
-        // Once: a commit that is in doubt would have to be looked at and sent again.
+        // The claim is sent only once, so the warning must not leave its commit in doubt.
         let outcomes = try await fixture.other.claim(session, id: RequestID("w"), items: [item])
         _ = try #require(outcomes.first).grant()
         _ = try await fixture.other.pulse()
@@ -62,7 +62,7 @@ import Vocabulary
             return try await group.reduce(into: Set<String>()) { $0.insert($1) }
         }
         #expect(ids.count == 1)
-        #expect(ids.first?.count == 26)
+        #expect(ids.first?.count == 26)  // This is the length of a ULID.
         let again = try PostgresLeaseStore(url: url)
         #expect(try await again.identify().id == ids.first)
     }

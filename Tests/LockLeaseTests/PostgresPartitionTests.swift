@@ -49,7 +49,8 @@ import Vocabulary
         filter.limit = 10_000
         let runs = try await fixture.store.runs(filter)
         // What another client does, and how many partitions are left once upkeep has done what it
-        // can.
+        // can. A lock on the table prevents the conversion, so all three stay. A read of one
+        // partition keeps only that one from being dropped.
         let stages: [(sql: String, partitions: Int64)] = [
             ("BEGIN; LOCK closed_run IN ACCESS SHARE MODE", 3),
             ("COMMIT; \(HistoryTables.conversion); COMMIT; BEGIN; TABLE closed_run_1", 1),
@@ -82,6 +83,7 @@ import Vocabulary
         }
         let grant = Step("SELECT has_table_privilege('pg_monitor', 'closed_run', 'SELECT')")
         #expect(try admin.run([grant], until: PostgresFixture.soon)[0].first?.flag(0) == true)
+        // The stale `failure` table was replaced by one with the two newest runs that are lost.
         #expect(try admin.run([Step("TABLE failure")], until: PostgresFixture.soon)[0].count == 2)
     }
 

@@ -43,6 +43,7 @@ import Vocabulary
         // It responds again, but has not been identified yet.
         await expectFailure(\.isUnavailable) { try await fixture.other.renew(session) }
         await eventually("it is found") { (try? await fixture.other.identify()) != nil }
+        // This is the first renewal that has reached the server.
         #expect(try await fixture.other.renew(session).beat == Beat(1))
         #expect(try await fixture.other.object(job.key) == job)
         try await PostgresServer.run(["remove", folder])
@@ -61,7 +62,7 @@ import Vocabulary
         let killing = Task { [folder] in
             defer { progress.isDone.store(true, ordering: .relaxed) }
             for round in 1...3 {
-                // Some claims in between: what is killed is to be at work.
+                // Let more claims succeed first, so that the server is killed while it is busy.
                 await eventually("it is at work") {
                     progress.claims.load(ordering: .relaxed) > round * 30
                 }
@@ -91,6 +92,7 @@ import Vocabulary
         var filter = RunFilter()
         filter.limit = 10_000
         let runs = try await fixture.other.runs(filter)
+        // The last of the three kills waited for more than 90 claims.
         #expect(runs.count == won.count && won.count > 90)
         #expect(Set(runs.map(\.id)) == Set(won.map(\.run)))
         #expect(won.map(\.fence.rawValue) == (1...Int64(won.count)).map { $0 })
@@ -166,6 +168,7 @@ import Vocabulary
             }
             let waiting = Step("SELECT count(*) FROM pg_stat_activity WHERE wait_event='SyncRep'")
             let count = try admin.run([waiting], until: PostgresFixture.soon)[0].first?.integer(0)
+            // Try again with a longer timeout if this one expired before the commit was sent.
             guard count != 0 || error?.isUnknown == true else { return nil }
             #expect(error?.isUnknown == true)
             return impatient

@@ -137,6 +137,7 @@ struct PostgresTimerBatchTests {
         #expect(try running.map { try $0.get().grants.count } == [3, 0])
         _ = await execute([try ends(of: running[0])])
         running = await execute([try claim("q"), try claim("p")])
+        // "q" takes its last timer, and "p" the other two of the three slots.
         #expect(try running.map { try $0.get().grants.count } == [1, 2])
         #expect(try commits(of: .running) == 1)
         _ = await execute(try running.map(ends))
@@ -175,10 +176,12 @@ struct PostgresTimerBatchTests {
         try await set([0, 0, 0, 0, 0, 0], of: "a", payload: String(repeating: "x", count: 60_000))
         try await set([0], of: "b")
         let outcomes = try await execute(names.map { try claim($0) }).map { try $0.get() }
+        // The three claims share 512 KiB equally, and the third timer of "a" exhausts its share.
         #expect(outcomes.map(\.grants.count) == [3, 1, 0])
         #expect(outcomes.map(\.next) == [StoreFixture.start, nil, nil])
     }
 
+    /// A timer is large above 64 KiB, so "a" has one commit, and "b" and "c" share the other.
     @Test func `a job with large timers gets separate commits`() async throws {
         try await set([0], of: "a", payload: String(repeating: "x", count: 100_000))
         for name in ["b", "c"] { try await set([0], of: name) }

@@ -45,6 +45,7 @@ struct PostgresTimerUpdateTests {
             return try connection.run([select], until: PostgresFixture.soon)[0].first?.text(0)
         }
         let before = try #require(try location())
+        // The arrays are locations, states, times and bodies; there is no row at `(0,99)`.
         let update = Step.once(
             StoreDelta.updateTimers,
             [

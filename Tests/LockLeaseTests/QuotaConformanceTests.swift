@@ -12,6 +12,7 @@ import Vocabulary
             try await fixture.session(),
             try await fixture.put(policy: StoreFixture.policy(.allow(limit: nil)))
         )
+        // Another tenant's quota has no effect.
         try await fixture.other.post([RunQuota(running: 0, starts: 0).write(for: "another")])
         let first = try await fixture.claimRun(session, job)
         try await fixture.other.post([RunQuota(running: 1, starts: nil).write(for: "default")])
@@ -46,6 +47,7 @@ import Vocabulary
                 == .overQuota
         )
         #expect(try await fixture.store.starts(of: "default", at: fixture.clock.now) == 1)
+        // Starts are counted by the minute, until the whole minute is an hour old.
         _ = try await fixture.claimRun(session, job, from: 59, at: 3_660)
     }
 

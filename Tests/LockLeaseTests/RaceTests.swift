@@ -16,6 +16,7 @@ import Vocabulary
         settings.lockTimeout = .seconds(60)
         let stores = try (0..<4).map { _ in try SQLiteLeaseStore(path: path, settings: settings) }
         let jobs = try await makeJobs(6, in: stores[0])
+        // This puts every scheduled time that is claimed below in the past.
         clock.advance(by: .seconds(3_600))
         // Each job has this many scheduled times, a second apart.
         let instants = 50

@@ -20,6 +20,7 @@ import Vocabulary
         let session = try await fixture.session()
         let old = try await fixture.put("old", policy: policy)
         let namesake = try await fixture.put("new", policy: policy)
+        // Two runs give the job that has the new name a higher fence than `old` has.
         _ = try await fixture.claimRun(session, namesake, at: 10)
         let theirs = try await fixture.claimRun(session, namesake, from: 10, at: 20)
         let open = try await fixture.claimRun(session, old, at: 60)
@@ -29,6 +30,7 @@ import Vocabulary
             author: "ann"
         )
         let edits = [edit(renaming: old, to: "new")]
+        // The rename is refused until that job is deleted.
         let taken = EditConflict(key: namesake.key, expected: .absent, current: namesake)
         await #expect(throws: StoreError.conflict(taken)) {
             try await fixture.other.commit(edits, id: fixture.request(), author: "ann")
@@ -46,6 +48,7 @@ import Vocabulary
         #expect(left.isLeftByRename && left.uid != old.uid)
 
         fixture.advance(to: 120)
+        // The first claim has the revision from before the rename, and the second an old cursor.
         for stale in [fixture.item(old, from: 60, runs: [120]), fixture.item(new, runs: [60])] {
             #expect(try await fixture.claim(session, stale).grants.isEmpty)
         }
@@ -55,6 +58,7 @@ import Vocabulary
         #expect(try await fixture.finish(session, open) == .recorded(retry: nil))
         #expect(try await fixture.claim(session, fixture.item(new, start)).grants.count == 1)
 
+        // A new job with the old name continues above that name's last fence.
         let heir = try await fixture.put("old", expecting: .absent)
         #expect(heir.uid != old.uid)
         #expect(try await fixture.claimRun(session, heir, from: 120, at: 180).fence > open.fence)

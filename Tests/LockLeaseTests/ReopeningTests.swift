@@ -13,6 +13,8 @@ import Vocabulary
     @Test func `frees only the skipped ones, at 10 seconds with the cursor at 100`() {
         // In seconds: the ranges that were skipped, those that were backfilled since, where the
         // cursor goes back to, and the ranges that stay decided.
+        // The cursor goes back to now, or further to the start of a skipped range that ends after
+        // now. All that follows stays decided, unless it was skipped and not backfilled.
         let table:
             [(
                 unrun: [ClosedRange<Int64>], taken: [ClosedRange<Int64>], start: Int64,
@@ -43,6 +45,8 @@ import Vocabulary
         let session = try await fixture.session()
         let policy = StoreFixture.policy(.allow(limit: nil))
         let job = try await fixture.put(policy: policy)
+        // The job is due every 10 s. A clock that is ahead skips 99 times and runs the one at
+        // 1,000; then it is set back to 15.
         fixture.advance(to: 1_000)
         let missed = SkipRange(
             from: StoreFixture.at(0),
@@ -78,6 +82,7 @@ import Vocabulary
         let again = try await fixture.store.commit([edit], id: fixture.request(), author: "ann")
             .records[0]
         fixture.advance(to: 1_020)
+        // The run at 1,000 is asked for again, but is excluded as decided. It splits the skip.
         let late = SkipRange(
             from: StoreFixture.at(10),
             through: StoreFixture.at(1_010),
@@ -99,6 +104,7 @@ import Vocabulary
 
 @Suite struct `Runs that a wrong clock has dated ahead` {
     @Test func `do not push the real ones out of the history`() {
+        // The first two are in the future and are not counted, so the one run to keep is at 90.
         var pruner = RunPruner(keeping: 1, for: .seconds(600), at: StoreFixture.at(100))
         let pruned = [9_000, 8_000, 90, 80].map {
             pruner.shouldPrune(finishedAt: StoreFixture.at($0), isFailure: false)

@@ -3,7 +3,10 @@ import Testing
 import Vocabulary
 
 /// Guards against a repair that works on another instant, or runs what it should not.
+///
+/// `rerun` and `mark` always apply to the first scheduled time, at second 60.
 @Suite struct `A repair` {
+    /// The chain a → b → c, in which c uses the result `rows` of b.
     private let line: [String: Value] = [
         "a": [:], "b": ["after": "a"],
         "c": [
@@ -95,6 +98,7 @@ import Vocabulary
         )
         try await flow.end(flow.claimScheduled("a"), as: .failed)
         try await flow.end(flow.claimDue())
+        // `tidy` has run after the failure, and is due again after the new outcome.
         _ = try await flow.mark("a", as: .skipped)
         #expect(try await flow.dueJobs() == ["tidy"])
     }
@@ -110,6 +114,8 @@ import Vocabulary
         try await flow.end(parts.dropFirst())
         #expect(try await flow.rerun("a").shards == 1)
         try await flow.end(flow.claimDue())
+        // `shards` is set only if some of the shards are rerun. Here the whole job starts again,
+        // and claiming that start makes its three shards due.
         #expect(try await flow.rerun("a", .always).shards == nil)
         try await flow.claimDue()
         #expect(try await flow.claimDue().map(\.key.shard.description) == ["1/3", "2/3", "3/3"])
@@ -120,7 +126,7 @@ import Vocabulary
     {
         var flow = try await FlowFixture(.sqlite, line)
         flow.claimContext.needsInputs = true
-        // So many scheduled times that the steps of the first are pruned.
+        // So many scheduled times that the steps of the first are pruned; 100 are kept.
         for minute: Int64 in 1...103 {
             try await flow.end(flow.claimScheduled("a", minute: minute))
             try await flow.end(flow.claimDue(), ["rows": "\(minute)"])
@@ -137,6 +143,7 @@ import Vocabulary
         try await flow.end(flow.claimDue())
         try await flow.put(["a": [:], "b": ["after": "a"], "c": ["after": "b"]])
         _ = try await flow.rerun("a", .always)
+        // This runs a, and then the new job b.
         for _ in 1...2 { try await flow.end(flow.claimDue()) }
         #expect(try await flow.dueJobs() == ["c"])
     }
@@ -166,7 +173,7 @@ import Vocabulary
 
     @Test func `of a time whose steps were pruned runs only its failed shard`() async throws {
         let flow = try await FlowFixture(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
-        // So many scheduled times that the steps of the first are pruned.
+        // So many scheduled times that the steps of the first are pruned; 100 are kept.
         for minute: Int64 in 1...102 {
             try await flow.claimScheduled("a", minute: minute)
             let parts = try await flow.claimDue()

@@ -60,6 +60,7 @@ import Vocabulary
         var same = job
         same.revision = restored.revision
         #expect(try await fixture.other.object(job.key) == same)
+        // The saved cursor is at 120 and the restore at 600; what ran in between is not known.
         let unknown = SkipRange(
             from: StoreFixture.at(120),
             through: StoreFixture.at(600),
@@ -93,6 +94,7 @@ import Vocabulary
         try await fixture.store.restore(past: past + [.ended(twin)])
         try await restore(job, into: fixture)
         fixture.advance(to: 700)
+        // Sending the runs again must change nothing: the open one stays lost as of 600.
         try await fixture.other.restore(past: past)
         var filter = RunFilter()
         filter.job = job.uid
@@ -132,7 +134,7 @@ import Vocabulary
         filter.limit = 1_000
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.runs(filter).count == 150)
-        fixture.advance(to: 8 * 86_400)
+        fixture.advance(to: 8 * 86_400)  // A deleted job is remembered for seven days.
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.runs(filter).isEmpty)
     }

@@ -27,6 +27,10 @@ import Vocabulary
     )
     private static let never: Value = ["node_loss": "never"]
 
+    /// `retries` repeats failures, timeouts and lost runs that Rota is known to have stopped.
+    ///
+    /// `node_loss: retry(1)` repeats any lost run. A returned run is repeated, unless it had begun
+    /// (`deploy`) and the job has `node_loss: never`.
     static let rows = [
         Row(report: .returned, spec: [:], isRepeated: true),
         Row(report: .returned, spec: never, isRepeated: true),
@@ -65,6 +69,7 @@ import Vocabulary
         for (name, row) in zip(names, Self.rows) {
             ends += try await flow.claimScheduled(name).map { completion(row, of: $0) }
         }
+        // Closing the session makes the runs lost before their real ends are reported.
         if isLate { try await flow.fixture.store.closeSession(flow.session) }
         // Twice, as after an answer that was lost.
         for _ in 1...2 { _ = try await flow.fixture.store.finish(flow.session, completions: ends) }
@@ -127,6 +132,7 @@ import Vocabulary
             $0.misfire = .skip
         }
         flow.claimContext.lateStartLimit = LateStartLimit(spec)
+        // `a` is given back twice without starting. `begun` has started, so it has no deadline.
         try await flow.end(flow.claimScheduled("a"), as: .returned)
         try await flow.end(flow.claimDue(), as: .returned)
         try await flow.end(flow.claimScheduled("begun"), as: .lost)
@@ -136,6 +142,7 @@ import Vocabulary
         #expect(try await flow.claimDue("a").count == (isTooLate ? 0 : 1))
         #expect(try await flow.skips("a") == (isTooLate ? [.misfire] : []))
         #expect(try await flow.dueJobs() == [])
+        // A backfill queues the time only if it was skipped.
         try await flow.backfill("a", [60])
         #expect(
             try await flow.fixture.dueStarts().map(\.cause.isBackfill) == (isTooLate ? [true] : [])

@@ -31,6 +31,7 @@ import Vocabulary
         guard case .recorded(retry: .some) = first else { throw Missing(what: "a retry") }
         #expect(try await fixture.finish(session, grant, as: .failed) == first)
         #expect(try await fixture.finish(session, grant, as: .succeeded) == .stale(.failed))
+        // The run was claimed at 60 s and finished 2 s later.
         let run = try #require(await fixture.store.run(grant.run))
         #expect(
             run.state == .failed && run.exit == .code(1) && run.finishedAt == StoreFixture.at(62)
@@ -206,6 +207,7 @@ import Vocabulary
         #expect(try await fixture.store.prune(StoreRetention()) == 2)
         let kept = try await fixture.store.runs(RunFilter()).map(\.id)
         #expect(kept == [grants[4].run, grants[3].run, grants[0].run])
+        // By default, runs are kept for 30 days.
         fixture.clock.advance(by: .seconds(31 * 86_400))
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.runs(RunFilter()).map(\.id) == [grants[0].run])
@@ -248,6 +250,7 @@ import Vocabulary
             .grants
         for grant in grants { try await fixture.finish(session, grant) }
         try await fixture.delete()
+        // The deleted job's tombstone is kept for 7 days.
         fixture.clock.advance(by: .seconds(8 * 86_400))
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.object(old.key) == nil)

@@ -67,6 +67,7 @@ import Vocabulary
     func `maintenance finds its rows without a full scan`(sql: String) async throws {
         let folder = try TemporaryFolder()
         await (try SQLiteLeaseStore(path: folder.path + "/store.db")).shutDown()
+        // Column 3 describes a step of the plan: SEARCH uses an index, and SCAN reads every row.
         let plan = try Connection(path: folder.path + "/store.db")
             .query("EXPLAIN QUERY PLAN " + sql, [.integer(0)]) { $0.text(3) }
         #expect(plan.first?.hasPrefix("SEARCH") == true, "\(plan)")

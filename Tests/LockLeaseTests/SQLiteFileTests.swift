@@ -80,7 +80,7 @@ import Vocabulary
             _ = try await store.commit([edit], id: RequestID("\(round)"), author: "ann")
             let kept = try count()[0]
             // One request a second is kept for 160 s, both ends included. Old ones are removed only
-            // now and then, so a few more may be there.
+            // once the oldest is another sixteenth of that (10 s) overdue.
             #expect(min(round, 161) <= kept && kept <= 172, "\(kept) after \(round)")
         }
     }
@@ -103,7 +103,7 @@ import Vocabulary
     @Test func `is not created by a process that only inspects it`() async throws {
         #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         #expect(!FileManager.default.fileExists(atPath: path))
-        // As a copy without its write-ahead log is: a file of one empty page.
+        // An empty file is not a store either.
         #expect(FileManager.default.createFile(atPath: path, contents: nil))
         #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         let made = try await openStore("sqlite://\(path)").identify().id
@@ -190,7 +190,7 @@ import Vocabulary
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 300)
         await store.shutDown()
-        // Everything into the file first, or the log would heal the damage.
+        // Checkpoint first, or the write-ahead log would hide the damaged pages.
         do {
             try Connection(path: path).execute("PRAGMA wal_checkpoint(TRUNCATE)")
         }
@@ -205,6 +205,7 @@ import Vocabulary
         let error = #expect(throws: StoreError.self) { try SQLiteLeaseStore(path: path) }
         guard case .corrupt = error else { throw Missing(what: "corrupt in \(error as Any)") }
         var settings = SQLiteStoreSettings()
+        // A file above this size is not checked while opening, so only `examine` finds the damage.
         settings.checkedBytes = 4_096
         let large = try SQLiteLeaseStore(path: path, settings: settings)
         let later = await #expect(throws: StoreError.self) { try await large.examine() }
@@ -250,7 +251,7 @@ import Vocabulary
         // Readers go on.
         #expect(try await store.sessions().map(\.beat) == [Beat(0)])
         holder.unlock()
-        // The first turn after that may still be on its way through an abandoned wait.
+        // An attempt that timed out may still hold the lock briefly, so allow a longer wait.
         settings.lockTimeout = .seconds(30)
         let patient = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await patient.renew(session).beat == Beat(1))
@@ -274,6 +275,7 @@ import Vocabulary
         settings.bootID = "boot-2"
         let after = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await after.sessions().map(\.isGone) == [true])
+        // Without a boot id, a store cannot tell that the machine has restarted.
         settings.bootID = ""
         let unknowing = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await unknowing.sessions().map(\.isGone) == [false])
@@ -284,6 +286,7 @@ import Vocabulary
         settings.bootID = "boot-1"
         let dying = try SQLiteLeaseStore(path: path, settings: settings)
         let session = try await dying.openSession(StoreFixture.node("a"), term: .seconds(10))
+        // The hold file has the time until which workers may have leases of the session.
         let term = HoldDeadline(
             ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
         )

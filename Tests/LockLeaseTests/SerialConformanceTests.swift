@@ -5,6 +5,7 @@ import Vocabulary
 /// Guards against a step that reads what the next scheduled time has written.
 ///
 /// Some tests claim twice in a row, since one claim does not always start all that is due.
+/// Times are in seconds. `claimScheduled`, `rerun` and `mark` apply to the time 60 by default.
 @Suite struct `Serial execution` {
     private let line: [String: Value] = [
         "a": ["overlap": "allow"], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
@@ -66,6 +67,7 @@ import Vocabulary
         flow.fixture.advance(to: 1)
         try await flow.backfill("a", [-300, -240, -180, -120, -60], isParallel: true)
         let waves = try await waves(flow)
+        // -180 and -120 stay serial, although the parallel backfill names them too.
         #expect(waves == [["a -180"], ["a -120", "a -300", "a -240", "a -60"]])
     }
 
@@ -78,6 +80,7 @@ import Vocabulary
         flow.fixture.advance(to: 1)
         try await flow.backfill("a", [-360, -300, -240, -180, -120, -60])
         let waves = try await waves(flow)
+        // The parallel times begin together, and those that the serial backfill adds one by one.
         #expect(waves == [["a -300", "a -240", "a -120"], ["a -360"], ["a -180"], ["a -60"]])
     }
 
@@ -91,6 +94,7 @@ import Vocabulary
         flow.fixture.advance(to: 1)
         try await flow.backfill("a", even.map { $0 + 60 }, isParallel: true)
         let begun = try await flow.claimDue() + flow.claimDue()
+        // The second time of the first backfill begins while its first one is still running.
         #expect(begun.map(flow.label) == ["a -7200", "a -7080"])
     }
 
@@ -101,6 +105,7 @@ import Vocabulary
         let flow = try await FlowFixture(backEnd, line)
         let underWay = try await flow.claimScheduled("a")
         try await flow.backfill("a", [-120, -60])
+        // This run stays open to the end of the test, and must not hold up the backfill.
         #expect(try await flow.claimScheduled("a", minute: 2).count == 1)
         #expect(try await flow.claimDue() == [])
         try await flow.end(underWay)
@@ -146,6 +151,7 @@ import Vocabulary
         try await flow.end(flow.claimDue(), as: .failed)
         try await flow.end(flow.claimDue())
         #expect(try await flow.claimScheduled("a").count == 1)
+        // `b` has failed at -120, and the backfill has gone on to -60, where `b` has yet to run.
         let repair = FlowOrder.rerun(
             .init(UID("uid-b"), StoreFixture.at(-120), .failure, by: "ann")
         )
@@ -240,7 +246,7 @@ import Vocabulary
         try await flow.end(flow.claimDue())
         #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
         #expect(try await flow.rerun("a").jobs == ["a"])
-        // A retry that is taken back has brought no data.
+        // A cancelled retry has not run, so the mark is still refused.
         let start = try #require(try await flow.fixture.dueStarts().first)
         _ = try await flow.fixture.store.cancel(start.id, of: start.key.job, by: "ann")
         #expect(try await flow.mark("a").refusal == .overtaken(StoreFixture.at(120)))
@@ -366,6 +372,7 @@ import Vocabulary
             paid += grants.map(flow.label)
             if !grants.isEmpty { try await flow.end(grants) }
         }
+        // `a` has succeeded only at -120. The other two starts are dropped.
         #expect(paid == ["pay -120"])
         #expect(try await flow.fixture.store.pendingStarts(of: UID("uid-pay")) == [])
     }

@@ -97,6 +97,7 @@ import Vocabulary
         try await fixture.store.closeSession(session)
         let run = try #require(await fixture.store.run(grant.run))
         #expect(run.state == .lost)
+        // `claimRun` has moved the clock to second 60.
         #expect(run.finishedAt == StoreFixture.at(60))
         let retry = try #require(await fixture.dueStarts().first)
         #expect(retry.cause == .nodeLoss(of: grant.run))

@@ -82,6 +82,7 @@ extension Changes {
     @Test func `of a lost claim is empty`() throws {
         var (model, job, session) = try model()
         let before = model
+        // The job's cursor is at 0, so a claim from 10 does not match it.
         let items = [item(job, from: 10, to: 60)]
         _ = try model.claim(session, id: RequestID("2"), items: items, at: StoreFixture.at(60))
         #expect(StoreDelta(from: before, to: model).isEmpty)

@@ -17,6 +17,7 @@ import Vocabulary
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(3_600)
         again.isDelivery = true
+        // The store refuses a possible repeat, and accepts it only once it is marked as such.
         #expect(try await timers.change(.set(again), "id") == .refused)
         try await timers.end(timers.claimDue())
         var marked = again
@@ -24,6 +25,7 @@ import Vocabulary
             $0.mayBeRepeat = true
         }
         #expect(try await timers.change(.set(marked), "id") == .created)
+        // Another request with the same body may also be a repeat of the old delivery.
         var other = again
         other.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 78)
         #expect(try await timers.change(.set(other), "other") == .refused)
@@ -40,6 +42,7 @@ import Vocabulary
         timers.fixture.advance(to: 5)
         try await timers.end(timers.claimDue())
         if isRerun { #expect(try await timers.change(.rerun, "body") == .retried) }
+        // The old timer counts for `keep` after its due time, which is 0 s, or 5 s after a rerun.
         var again = timers.setting(5)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(5)

@@ -15,11 +15,14 @@ import Vocabulary
         var flow = timers.flow
         flow.claimContext.needsInputs = true
         let bodies = ["first", String(repeating: "x", count: TimerData.hookByteLimit), "third"]
+        // Each delivery is a timer that is due at once, with the keys k0, k1 and k2.
         for (second, body) in bodies.enumerated() {
             timers.fixture.advance(to: Int64(second))
             try await timers.change(.set(timers.setting(0, body)), "k\(second)")
         }
         #expect(try await timers.claimDue().isEmpty)
+        // The first timer has become a pending start of the job `a`, not a run, so the claim above
+        // granted nothing. It can no longer be set again or cancelled.
         #expect(try await timers.set("k0") == .kept)
         #expect(try await timers.change(.cancel, "k0") == .started)
         for (number, body) in bodies.enumerated() {
@@ -60,6 +63,7 @@ import Vocabulary
             _ = try await timers.fixture.store.applyFlowOrder(retry, posting: [])
             let grant = try #require(try await flow.claimDue("a").first)
             #expect(grant.inputs[InputName.payload] == body)
+            // The payload is reported as withheld exactly if it is missing.
             #expect((grant.withheld[InputName.payload] == nil) == (body != nil))
             try await flow.end([grant])
         }

@@ -5,6 +5,10 @@ import Manifests
 import Testing
 import Vocabulary
 
+/// The timers belong to job `a`, and `timers.flow` acts on the other jobs.
+///
+/// `claimScheduled` moves the clock to 60 s and claims that scheduled time. For a job in a pool,
+/// this only creates a pending start, which `flow.claimDue` then claims.
 @Suite struct `A claim of timers` {
     @Test(arguments: BackEnd.allCases)
     func `needs the revision, no pause and a live session`(_ backEnd: BackEnd) async throws {
@@ -65,6 +69,7 @@ import Vocabulary
         try await timers.end([full.grants[0]])
         #expect(try await timers.fixture.store.pulse().pendingStarts != pulse)
         #expect(try await timers.claimDue().isEmpty)
+        // The freed slot was reserved for `b`, so no timer gets one until that run has ended.
         let other = try await timers.flow.claimDue()
         #expect(try await timers.claimDue().isEmpty)
         try await timers.flow.end(other)
@@ -99,6 +104,7 @@ import Vocabulary
         timers.fixture.advance(to: 89)
         #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.flow.claimDue().count == 1)
+        // `b` has taken the start at 89 s, so the second timer waits another 30 s.
         #expect(try await timers.claim().next == StoreFixture.at(119))
     }
 
@@ -117,7 +123,8 @@ import Vocabulary
             started.append(grants.count)
             try await timers.end(grants)
         }
-        // One of the two slots is kept for `b` at 60 and 61 s, and again at 92 s.
+        // One of the two slots is kept for `b` at 60 and 61 s. That reservation expires at 62 s,
+        // and `b` gets no other for 30 s, until 92 s.
         #expect(started == [1, 1, 2, 2, 1])
     }
 
@@ -148,6 +155,7 @@ import Vocabulary
         for job in others.keys { try await timers.flow.claimScheduled(job) }
         #expect(try await timers.claimDue().isEmpty)
         timers.fixture.advance(to: 61)
+        // The start of `busy` does not extend the two seconds that are reserved for `stuck`.
         #expect(try await timers.flow.claimDue("busy").count == 1)
         #expect(try await timers.claimDue().isEmpty)
         timers.fixture.advance(to: 62)
@@ -243,6 +251,7 @@ import Vocabulary
                 + Array(repeating: .overQuota, count: 10)
         )
         #expect(
+            // Cancelling an unknown key stores a record, which needs room too.
             try await timers.change(.cancel, ["k1", "new"], room: 0) == [.cancelled, .overQuota]
         )
         var listed: [TimerRecord] = []
@@ -337,6 +346,7 @@ import Vocabulary
         let grants = try await timers.claim { $0.session = session }.grants
         #expect(grants.keys == ["ahead", "new"])
         #expect(grants.allSatisfy { $0.fence.rawValue > StoreHistory.firstNumber(ofEpoch: 2) })
+        // `running` and `due` have failed. `new` was set after the acceptance, so it may start.
         #expect(try await timers.counts() == [.failed: 2, .running: 2])
         #expect(try await timers.change(.retry, "due") == .retried)
         #expect(try await timers.claim { $0.session = session }.grants.keys == ["due"])
@@ -357,6 +367,7 @@ import Vocabulary
         #expect(try await timers.order(.restore(saved)).added == 3)
         #expect(try await timers.order(.restore(saved)).added == 0)
         #expect(try await timers.counts() == [.failed: 2, .waiting: 1])
+        // `due` may have run since the backup, so it is too late to cancel it.
         #expect(try await timers.change(.cancel, "due") == .started)
     }
 }

@@ -84,6 +84,7 @@ import Vocabulary
         second.latest = .at(StoreFixture.at(99))
         #expect(try await timers.change(.set(second)) == .replaced)
         #expect(try await timers.timer().at == StoreFixture.at(20))
+        // The first `latest`, 25 s, still holds, so this timer is due then instead of at 30 s.
         try await timers.change(.set(timers.setting(30, "last", replacing: true)))
         timers.fixture.advance(to: 25)
         #expect(try await timers.claimDue().map(\.inputs) == [["payload": "last"]])
@@ -99,6 +100,7 @@ import Vocabulary
         try await timers.change(.set(first))
         let running = try await timers.claimDue()
         timers.fixture.advance(to: 1)
+        // Neither the same request nor one for the same time and data replaces the running timer.
         #expect(try await timers.change(.set(first)) == .kept)
         #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
         #expect(
@@ -155,6 +157,7 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.change(.set(timers.setting(0)), ["running", "waiting"])
         let grants = try await timers.claimDue().sorted { $0.cause.detail < $1.cause.detail }
+        // One timer now waits for its retry while the other still runs; a kill cancels both.
         try await timers.end([grants[1]], as: .failed)
         for grant in grants {
             let order = KillOrder(
@@ -186,6 +189,7 @@ import Vocabulary
             _ = try await timers.order(.kill(key, order, cancels: cancels))
         }
         try await timers.end(Array(grants.prefix(2)), as: .killed)
+        // These are a, b and c in turn; c had failed before the kill, and keeps its retry.
         #expect(try await timers.counts() == [.failed: 1, .cancelled: 1, .waiting: 1])
         #expect(try await timers.change(.retry, "a-drained") == .retried)
     }
@@ -219,6 +223,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.set()
+        // The deadline of 60 s counts from the due time, not from the attempt that is given back.
         timers.fixture.advance(to: 50)
         try await timers.end(timers.claimDue(), as: .returned)
         timers.fixture.advance(to: 61)

@@ -18,6 +18,7 @@ import Vocabulary
         // A timer of build 2 waits 45 s for that build, or 300 s if some worker has it. `free` are
         // the builds with a free slot. `lowest` has, for each reservation in turn, the lowest build
         // that may take the timer: 0 for any, and nil if it waits.
+        // It never falls back while this node has its build, which explains the last row.
         let cases: [(free: [Int], newest: Int, seconds: Int, lowest: [Int?])] = [
             ([2, 3], 3, 0, [2, 2]), ([1, 2], 2, 0, [2, nil]), ([1], 1, 44, [nil]),
             ([1], 1, 45, [0, nil]),
@@ -28,6 +29,7 @@ import Vocabulary
             let found = lowest.map { _ in builds.reserve(for: 2, dueFor: .seconds(seconds)) }
             #expect(found == lowest, "\(free), \(newest), \(seconds)")
         }
+        // A timer with a deadline waits for at most half of it.
         var old = workers([1], newest: 2)
         #expect(old.reserve(for: 2, dueFor: .seconds(5), deadline: .seconds(10)) == 0)
     }

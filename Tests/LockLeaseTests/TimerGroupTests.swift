@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 extension TimerFixture {
-    /// Sets timers that are named after their groups: `a1` and `a2` are in the group `a`.
+    /// Sets timers that are named after their groups: `a1` is in the group `a`, and `x` in none.
     fileprivate func setGrouped(
         _ keys: String,
         at seconds: Int64 = 0,
@@ -38,8 +38,10 @@ extension [Grant] {
         try await timers.setGrouped("a3", at: 3, replacing: true)
         try await timers.change(.cancel, "a9")
         #expect(try await timers.claim { $0.groupLimit = 1 }.next == StoreFixture.at(1))
+        // This replacement names no group, and `a3` stays in its own.
         try await timers.change(.set(timers.setting(4, replacing: true)), "a3")
         timers.fixture.advance(to: 5)
+        // Moving a timer that is already due to the present does not cost it its place.
         try await timers.change(.move(.after(.zero)), "a8")
         var started: [Grant] = []
         while case let grants = try await timers.claimDue(groupLimit: 1), !grants.isEmpty {
@@ -76,7 +78,7 @@ extension [Grant] {
         #expect(try await timers.claimDue(groupLimit: 2).isEmpty && first.inOrder == "a1 a2 a3")
         try await timers.end([first[1]])
         #expect(try await timers.claimDue(groupLimit: 3).inOrder == "a4 a5")
-        timers.fixture.advance(to: 5)
+        timers.fixture.advance(to: 5)  // A full group is looked at again after five seconds.
         #expect(try await timers.claimDue(groupLimit: 4).inOrder == "a6")
     }
 
@@ -124,6 +126,7 @@ extension [Grant] {
         }
         _ = try await timers.claimDue(groupLimit: 1)
         let store = timers.fixture.other
+        // `a1` is running. `a2` is the oldest that waits, but its group is full, so `x` is next.
         let summary = try #require(try await store.timerSummary().jobs[timers.uid])
         #expect(summary.counts == [.running: 1, .waiting: 3] && summary.hasGroups)
         #expect(
@@ -188,6 +191,7 @@ private actor GroupLog {
             let group = key[key.startIndex]
             running[group, default: 0] += 1
             #expect(running[group, default: 0] <= limit, "\(key)")
+            // The order is checked only under a limit of one, where starts cannot race.
             #expect(limit > 1 || last[group, default: ""] < key)
             last[group] = key
         }

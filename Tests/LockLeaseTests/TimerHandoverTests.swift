@@ -52,6 +52,10 @@ import Vocabulary
         #expect(timer.run?.hasIncompleteResults == true)
     }
 
+    /// The last attempt finds that an earlier one has committed its work.
+    ///
+    /// The timer fails if the previous attempt was postponed, since it had work left. An attempt
+    /// that was merely given back does not count as the previous one.
     @Test(arguments: [(true, TimerState.failed), (false, .done)])
     func `fails if its handler has committed but the postponed work never runs`(
         isPostponedLast: Bool,
@@ -96,6 +100,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         let setting = timers.setting(5)
+        // The second change repeats the first request; the third is a new one for the same key.
         let changes = [setting, setting, timers.setting(5)].map {
             TimerChange(.set($0), TimerKey("k"))
         }

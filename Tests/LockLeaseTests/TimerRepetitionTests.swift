@@ -11,6 +11,7 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         var change = TimerChange(.cancel, TimerKey("k"))
+        // The store recognizes the repeated cancel by this token, whose value is arbitrary.
         change.requestToken = 0xC1
         let cancel = TimerOrder.Action.change([change], revision: timers.revision, capacity: .max)
         try await timers.set()

@@ -33,12 +33,13 @@ import Vocabulary
         let retries = try await timers.claim(limit: 48).grants
         try await timers.end(Array(retries.dropFirst()))
         #expect(try await oldest() == retries.first?.cause.timer?.text)
+        // This is the index entry of the one timer that is still being retried.
         let left = try await store.ledger(under: "local/timer-retry/")
         try await timers.end(Array(retries.prefix(1)), as: .failed)
         #expect(try await store.ledger(under: "local/timer-retry/") == [] && left.count == 1)
         let counts = try await store.timerFailures(of: timers.uid)
         #expect(Array(counts.failed.values) == [1] && counts.retrying.isEmpty)
-        // As if a member of 0.3.0 had ended it.
+        // Put the entry back, since a member of 0.3.0 leaves it behind when it ends the timer.
         try await store.post(left.map { .put($0.key, $0.value) })
         #expect(try await oldest() == nil)
         _ = try await store.pruneTimers { _, _ in nil }

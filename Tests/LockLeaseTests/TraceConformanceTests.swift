@@ -52,7 +52,7 @@ import Vocabulary
         #expect(spans.map(\.parent) == [nil] + grants.dropLast().map(\.run))
         #expect(next.map(\.trace.traceID) != [grants[0].trace.traceID])
 
-        // A first job's claim reads no step.
+        // Since the edit, `b` is the first job of a chain, so its claim does not need inputs.
         flow.claimContext.needsInputs = false
         try await flow.end(grants.suffix(1))
         _ = try await flow.rerun("b", .always)
@@ -71,6 +71,7 @@ import Vocabulary
         try await flow.end(middle, as: .failed)
         _ = try await flow.mark("b")
         let spans = try await spans(of: parts + middle + flow.claimDue(), flow)
+        // `parts[0]` ended last, so it is the parent of `b`. The failed run of `b` is that of `c`.
         #expect(spans.map(\.parent) == [nil, nil, parts[0].run, middle[0].run])
         #expect(Set(spans.map(\.run.trace.traceID)).count == 1)
     }
@@ -100,7 +101,7 @@ import Vocabulary
                 retryDelay: .zero
             )
             grants.append(grant)
-            // The second is a repetition.
+            // The end is sent twice, and the repetition must not yield another span.
             for _ in 0..<2 {
                 spans += try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))])).spans
             }

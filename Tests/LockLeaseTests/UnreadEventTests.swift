@@ -36,12 +36,14 @@ import Vocabulary
         func readAll() async throws {
             guard isNotifier else { return try await fixture.store.addUpRuns() }
             let head = try await fixture.store.eventHead()
+            // This is the notifier's record; "courier" in its key is the notifier's former name.
             let record = #"{"commit":\#(head.commit),"epoch":\#(head.epoch),"paces":{"a":[0.5]}}"#
             try await fixture.store.post([.put("local/courier", Array(record.utf8))])
         }
         let position = try await fixture.store.eventHead()
         try await readAll()
         let (session, job) = try await (fixture.session(), fixture.put())
+        // `examine()` compacts the history; `events` returns `nil` once the events are gone.
         _ = try await fixture.other.examine()
         try await fixture.finish(session, fixture.claimRun(session, job), as: .failed)
         _ = try await fixture.other.examine()
@@ -61,6 +63,7 @@ import Vocabulary
     }
 
     @Test func `are spared unless etcd reports a quarter of its quota in use`() {
+        // The configured quota is 100, but a quota that etcd reports takes precedence.
         let statuses: [GatewayStatus?] = [
             nil, GatewayStatus(sizeInUse: 24), GatewayStatus(sizeInUse: 25),
             GatewayStatus(sizeInUse: 25, quota: 200),

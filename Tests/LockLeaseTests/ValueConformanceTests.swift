@@ -41,6 +41,7 @@ import Vocabulary
         let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
         _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         seen += try await flow.claimDue().map(\.inputs)
+        // These are the inputs of a, of b (which declares no parameter), of c and of its rerun.
         #expect(seen == [given, [:], given, given])
         #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
         #expect(try await flow.runs("b").map(\.values.startParameters) == [["day": "monday"]])
@@ -77,6 +78,7 @@ import Vocabulary
         #expect(try await flow.claimDue().map(\.inputs) == [wanted])
     }
 
+    /// Thirty results of 1,000 bytes exceed the 16 KiB that the shards' results may have together.
     @Test func `of all shards is withheld as a whole when it is too long`() async throws {
         var flow = try await FlowFixture(
             .sqlite,
@@ -101,6 +103,7 @@ import Vocabulary
         try await flow.claimScheduled("a")
         try await flow.end(flow.claimDue(), ["rows": String(repeating: "x", count: 1_000)])
         let grant = try #require(try await flow.claimDue("b1").first)
+        // Each reader gets a copy of about 16 kB, and all copies together may have 256 KiB.
         #expect(grant.withheld == (readers == 16 ? [:] : ["after.a.parts.rows": .parts]))
         #expect(grant.inputs.count + grant.withheld.count == 1)
     }
@@ -120,6 +123,7 @@ import Vocabulary
         try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])
         for index in [0, 2] { try await flow.end([parts[index]], ["rows": "\(index)"]) }
         if isByHand {
+            // The value of the second mark must replace that of the first.
             _ = try await flow.mark("a", as: .skipped, ["rows": "none"])
             _ = try await flow.mark("a", ["rows": "1"])
         } else {

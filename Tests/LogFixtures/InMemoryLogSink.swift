@@ -175,6 +175,7 @@ package actor InMemoryLogSink: LogSink {
         guard let newest = runs.first, let keep = logs[newest]?.keep else { return }
         let oldest = policy.now - min(policy.age, keep.age)
         let limit = max(0, min(policy.runsPerJob, keep.runs))
+        // Failed logs and the others are counted separately against the limit.
         for series in Dictionary(grouping: runs, by: { logs[$0]?.hasFailed }).values {
             for (position, run) in series.enumerated() {
                 guard let closedAt = logs[run]?.closedAt else { continue }

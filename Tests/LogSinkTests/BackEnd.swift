@@ -88,16 +88,17 @@ func expectLinesOfBoth(
     var expected: [String] = []
     _ = try await one.append((0..<600).map { .out("filling \($0)") }, to: run)
     for number in 0..<30 {
-        // Of a log beyond its limit the second batch waits for company.
+        // The log is beyond its limit, so a batch that closely follows another is buffered.
         for text in ["one \(number)", "waiting \(number)"] {
             _ = try await one.append([.out(text)], to: run)
         }
         _ = try await other.append([.out("other \(number)")], to: run)
-        // A reader does not wait.
+        // A read makes `other` store its buffered line at once.
         _ = try await other.read(run, from: 0, limit: 0)
         expected += ["one \(number)", "waiting \(number)", "other \(number)"]
     }
     try await one.close(run)
     let lines = try await one.everything(of: run).map(\.line.string)
+    // Older lines may have been evicted by the size limit, so only the newest are required.
     #expect(Set(expected.suffix(60)).isSubset(of: lines))
 }

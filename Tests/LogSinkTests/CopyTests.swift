@@ -23,6 +23,7 @@ import Vocabulary
             if left[0] != ranked[0] { moved += 1 }
             #expect(left == ranked.filter { $0 != NodeName("n7") })
         }
+        // These are loose bounds: about one node is expected to move, and 13 to be chosen.
         #expect(moved < 6)
         #expect(chosen.count > 8)
         #expect(LogCopyPlacement.ranked([NodeName("n1")], for: NodeName("n1")).isEmpty)
@@ -44,11 +45,13 @@ import Vocabulary
         #expect(good.pieces?.map(\.start) == [4, 20])
         #expect(good.pieces?.map(\.batch.size) == [4, 2])
         #expect(page([], next: 9, end: 9).pieces?.isEmpty == true)
+        // These lines overlap, are out of order, or have a negative offset.
         #expect(page([(4, "a"), (5, "b")], next: 7, end: 7).pieces == nil)
         #expect(page([(9, "a"), (4, "b")], next: 12, end: 12).pieces == nil)
         #expect(page([(-1, "a")], next: 1, end: 1).pieces == nil)
         let line: Value = ["o": 0, "t": 0, "s": "out", "l": "a\nb"]
         #expect(LogPage(["lines": [line], "next": 4, "end": 4, "complete": false]) == nil)
+        // A line ends after `next`, `next` is after `end`, or the offsets are too large.
         #expect(page([(0, "abc")], next: 2, end: 9).pieces == nil)
         #expect(page([(0, "abc")], next: 9, end: 4).pieces == nil)
         #expect(page([], next: .max, end: .max).pieces == nil)
@@ -81,6 +84,7 @@ import Vocabulary
         }
         #expect(isRefused("lines", line(4, .max)) && isRefused("lines", line(4, .min)))
         #expect(isRefused("lines", line(4, 0, "a\nb")))
+        // This line would end at 9, after `next`; the gap would end at 21, after `end`.
         #expect(isRefused("lines", line(5, 0)))
         #expect(isRefused("missing", [10, 21]))
     }
@@ -112,7 +116,7 @@ import Vocabulary
         let sink = try SQLiteLogSink(path: path)
         try await sink.open(run, job: UID("a1"), keep: .of(bytes: 10_000))
         _ = try await sink.append([.out("head")], to: run)
-        try await sink.skip(run, to: 3)
+        try await sink.skip(run, to: 3)  // This has no effect, since the log already ends at 5.
         try await sink.skip(run, to: 100)
         #expect(try await sink.append(LogBatch([.out("first tail")]), to: run, at: 100) == 111)
         try await sink.skip(run, to: 1 << 40)
@@ -120,6 +124,7 @@ import Vocabulary
         let again = try SQLiteLogSink(path: path)
         for reader: any LogReader in [sink, again, SQLiteLogReader(path: path)] {
             let page = try await reader.read(run, from: 0, limit: 1_000)
+            // The second skip has made "first tail" part of the gap as well.
             #expect(page.missing == 5..<(1 << 40))
             #expect(page.lines.map(\.offset) == [0, 1 << 40])
             #expect(page.lines.map(\.line.string) == ["head", "last"])

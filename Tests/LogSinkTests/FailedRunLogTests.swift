@@ -38,6 +38,7 @@ import Vocabulary
         let sink = try backEnd.make(in: folder, clock: clock)
         for index in 0..<8 { try await write(index, hasFailed: index < 3, to: sink) }
         _ = try await sink.prune(policy)
+        // The job keeps two logs of each kind: 1 and 2 of failed runs, and 6 and 7 of the others.
         #expect(try await sink.present(runs) == [1, 2, 6, 7])
 
         // An open log counts among the others until its run fails.
@@ -46,11 +47,13 @@ import Vocabulary
         #expect(try await sink.present(runs) == [1, 2, 7, 8])
         clock.advance(by: .seconds(50))
         try await sink.close(runs[8], hasFailed: true)
+        // Closing it again must not change the outcome.
         try await sink.close(runs[8], hasFailed: false)
         for index in 9..<12 { try await write(index, hasFailed: false, to: sink) }
         _ = try await sink.prune(policy)
         #expect(try await sink.present(runs) == [2, 8, 10, 11])
 
+        // Log 2 is now 101 s old, and the job keeps logs for 100 s.
         clock.advance(by: .seconds(51))
         _ = try await sink.prune(policy)
         #expect(try await sink.present(runs) == [8, 10, 11])
@@ -93,6 +96,7 @@ import Vocabulary
 
         let sink = try SQLiteLogSink(path: path)
         for index in 1..<6 { try await write(index, hasFailed: index == 1, to: sink) }
+        // The two newest successes are listed, and so is the older failure.
         #expect(try await reader.heldLogs().map(\.run) == [runs[5], runs[4], runs[1]])
     }
 }

@@ -19,13 +19,14 @@ import Vocabulary
     func `a resent batch is not stored twice`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         try await sink.open(run, job: job, keep: .of(bytes: 10_000))
+        // Each line takes two bytes with its newline. `append` returns the end offset of the log.
         let first = LogBatch(["a", "b"].map { .out($0) })
         let second = LogBatch(["c", "d", "e"].map { .out($0, at: 7) })
         #expect(try await sink.append(first, to: run, at: 0) == 4)
         #expect(try await sink.append(first, to: run, at: 0) == 4)
         #expect(try await sink.append(second, to: run, at: 4) == 10)
         #expect(try await sink.append(second, to: run, at: 4) == 10)
-        // A part of it may have come in.
+        // Of a batch that is partly stored already, only the rest is added.
         let both = LogBatch(first.lines + second.lines + [.out("f", at: 9)])
         #expect(try await sink.append(both, to: run, at: 0) == 12)
         let lines = try await sink.everything(of: run)
@@ -102,9 +103,10 @@ import Vocabulary
             totalBytes: 1 << 40,
             now: clock.now
         )
+        // `few` keeps two runs. The runs of `young` are 240, 180, 120 and 60 s old; it keeps 150 s.
         #expect(try await sink.prune(policy).count == 4)
         #expect(try await sink.present(runs) == [2, 3, 6, 7])
-        // The policy of all is never exceeded.
+        // The general policy applies too, if it is stricter than a job's own limits.
         policy.runsPerJob = 1
         #expect(try await sink.prune(policy).count == 2)
         #expect(try await sink.present(runs) == [3, 7])

@@ -82,6 +82,7 @@ private struct RandomCaller {
             let batch = batch()
             let known = ends[run] ?? 0
             let offset: Int64? = [nil, nil, nil, known][number(below: 4)]
+            // This is only a random guess at the log's end, so appends also come at wrong offsets.
             ends[run] = Int64(number(below: Int(known) + batch.size + 1))
             return .append(batch, run, at: offset)
         case 12: return .close(run)

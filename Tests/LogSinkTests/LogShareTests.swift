@@ -33,6 +33,7 @@ extension LogSinkConformance {
         #expect(try await sink.present(runs) == [0, 1, 5, 6, 7])
         policy.totalBytes = 200
         #expect(try await sink.prune(policy).overLimit == 3)
+        // The tenants share the limit equally, so each keeps its newest log.
         #expect(try await sink.present(runs) == [1, 7])
     }
 }
@@ -60,6 +61,8 @@ extension LogSinkConformance {
             if job != "chatty" || !isRunning { try await sink.close(run) }
             clock.advance(by: .seconds(1))
         }
+        // Only chatty is beyond its share. Its log is removed if closed; if it is still open,
+        // the job is reported as the offender.
         #expect(try await sink.prune(policy).offender == (isRunning ? UID("chatty") : nil))
         #expect(try await sink.present(runs) == (isRunning ? [0, 1, 2] : [0, 1]))
     }

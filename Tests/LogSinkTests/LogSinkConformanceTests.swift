@@ -27,6 +27,7 @@ import Vocabulary
             LogLine(stream: .note, at: Instant(unixMilliseconds: -7), text: []),
             LogLine.out("four", at: 1_700_000_000_124),
         ]
+        // `append` returns the log's end. Each line takes its bytes and one more for the newline.
         #expect(try await sink.append(Array(lines[..<2]), to: run) == 8)
         #expect(try await sink.append(Array(lines[2...]), to: run) == 14)
         let page = try await sink.read(run, from: 0, limit: 10_000)
@@ -57,6 +58,7 @@ import Vocabulary
         for limit in [1, 10_000] {
             let found = try await sink.everything(of: run, pageLimit: limit)
             #expect(found.map(\.line) == lines, "pages of \(limit)")
+            // Only the third line has a newline, and so takes 7 bytes for its 6 characters.
             #expect(found.map(\.offset) == [0, 7, 11, 18, 19])
         }
         let page = try await sink.read(run, from: 0, limit: 10_000)
@@ -113,6 +115,7 @@ import Vocabulary
         }
         let page = try await sink.read(run, from: 0, limit: 1)
         #expect(page.end == end)
+        // The head ends where the gap begins. The tail runs from the gap to the end.
         let kept = page.missing.lowerBound + end - page.missing.upperBound
         #expect(kept <= limit)
         #expect(kept > limit * 9 / 10)
@@ -176,6 +179,7 @@ import Vocabulary
         await #expect(throws: refusal) { try await sink.append([], to: run) }
         await #expect(throws: refusal) { try await sink.close(run) }
         await #expect(throws: refusal) { try await sink.read(run, from: 0, limit: 1) }
+        // Waiting for a missing log returns at once.
         await sink.wait(for: run, beyond: 0, timeout: .seconds(3_600))
     }
 
@@ -196,6 +200,7 @@ import Vocabulary
             }
             group.addTask { _ = try await sink.append([.out("a")], to: run) }
         }
+        // These waits end by timeout, by the closing, and at once because the log is closed.
         await sink.wait(for: run, beyond: 2, timeout: .milliseconds(1))
         async let waiting: Void = sink.wait(for: run, beyond: 2, timeout: .seconds(3_600))
         try await sink.close(run)
@@ -227,6 +232,7 @@ import Vocabulary
         policy.age = .seconds(299)
         #expect(try await sink.prune(policy).count == 1)
         #expect(try await sink.present(runs) == [1, 2, 3, 4, 5])
+        // Each job keeps its newest log, 3 or 5; the open log 2 is never removed.
         policy.runsPerJob = 1
         #expect(try await sink.prune(policy).count == 2)
         #expect(try await sink.present(runs) == [2, 3, 5])

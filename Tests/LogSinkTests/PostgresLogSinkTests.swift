@@ -36,6 +36,7 @@ struct PostgresLogSinkTests {
         try await sink.open(run, job: job, keep: .of(bytes: 1_000_000))
         _ = try await sink.append([.out("0")], to: run)
         for number in 1...10 {
+            // Lose the response and the request in turn. "SELECT 1" is the tag of a one-row result.
             if number.isMultiple(of: 2) {
                 proxy.loseAnswers(with: "SELECT 1")
             } else {
@@ -167,6 +168,7 @@ struct PostgresLogSinkTests {
         let soon = ContinuousClock.now.advanced(by: .seconds(10))
         let plain = try ServerAddress(String(url.split(separator: "?")[0]))
         let connection = try Connection(to: plain, within: .seconds(5), until: soon)
+        // Damage three chunks: one is cut short, one is empty, and one overlaps its predecessor.
         let places = "(SELECT start FROM \(schema).chunk ORDER BY start OFFSET"
         try connection.execute(
             """
@@ -197,6 +199,7 @@ struct PostgresLogSinkTests {
             LogRetention(age: .seconds(9), runsPerJob: 9, totalBytes: 9, now: .epoch)
         )
         let reader = try PostgresLogReader(url: url)
+        // The default retention keeps a log for 30 days.
         for (days, expected) in [(29, []), (31, ["gone"])] as [(Int64, [String])] {
             try await reader.closeAbandonedLogs(at: Instant(unixSeconds: days * 86_400)) {
                 $0.text == "recorded"

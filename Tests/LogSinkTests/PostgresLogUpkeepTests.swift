@@ -17,6 +17,7 @@ struct PostgresLogUpkeepTests {
     init() async throws {
         url = try PostgresServer.freshURL()
         sink = try PostgresLogSink(url: url)
+        // This read creates the tables; the script then drops those that earlier releases lack.
         _ = try await PostgresLogReader(url: url).lengths(of: [RunID("none")])
         try execute(
             """
@@ -75,7 +76,7 @@ struct PostgresLogUpkeepTests {
         sql: String
     ) async throws {
         #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
-        // The audit is far from those logs.
+        // The audit rechecks only logs after the id `audited`, so it cannot notice the deletion.
         try execute("\(sql); UPDATE log_upkeep SET audited = 719; COMMIT")
         #expect(try await sink.prune(policy(totalBytes: 6_960)).count == 0)
     }
@@ -100,6 +101,7 @@ struct PostgresLogUpkeepTests {
         let other = try PostgresLogSink(url: url)
         #expect(try await sink.prune(policy(totalBytes: 7_190)).count == 1)
         #expect(try await other.prune(policy(totalBytes: 0)).count == 0)
+        // Another sink may take over once the last round began more than 90 seconds ago.
         try execute("UPDATE log_upkeep SET began = began - interval '2min'; COMMIT")
         #expect(try await other.prune(policy(totalBytes: 7_180)).count == 1)
         #expect(try await sink.prune(policy(totalBytes: 0)).count == 0)
@@ -111,6 +113,7 @@ struct PostgresLogUpkeepTests {
         let error = await #expect(throws: LogError.self) {
             try await sink.prune(policy(totalBytes: 7_190))
         }
+        // 55P03 is PostgreSQL's `lock_not_available`.
         #expect(error?.description.contains("55P03") == true)
         try holder.execute("COMMIT", until: .now.advanced(by: .deadline))
         #expect(try await sink.prune(policy(totalBytes: 7_190)).count == 1)

@@ -28,6 +28,7 @@ import Vocabulary
         "::progress 1.5", "::progress 4,0", "::progress .5", "::progress 5.", "::progress 1.01",
         "::progress 0.4.0", "::progress forty", "::progress 0000000000040", " ::progress 40",
         "::progress  40", "::set", "::set =1", "::set rows", "::set Rows=1", "::set a b=1",
+        // A name may have at most 64 bytes, and a value or a text 1,024.
         "::set ü=1", "::group x", "::set \(String(repeating: "n", count: 65))=1",
         "::set v=\(String(repeating: "v", count: 1_025))",
         "::progress 1 \(String(repeating: "t", count: 1_025))",
@@ -66,6 +67,7 @@ import Vocabulary
 
     @Test func `a run has a limited number of result names`() {
         var reader = ProgressReader()
+        // The limit is 64 names; those of the first batch can be set again.
         let first = reader.read(LogBatch((0..<50).map { .out("::set n\($0)=1") }))
         let second = reader.read(LogBatch((0..<100).map { .out("::set n\($0)=2") }))
         #expect(first.count == 50)

@@ -31,15 +31,19 @@ import Vocabulary
             )
             return try inventory.surplus(under: policy).map(\.run.text).sorted()
         }
+        // Times are in milliseconds. Each log is kept for 100 after it closes, so `old` is expired
+        // from 1,101 on.
         try add("old", closedAt: 1_000, by: own)
         try add("unread", closedAt: 2_000, by: own)
         #expect(try expired(at: 1_100) == [])
-        // Only a round that reads this job's logs can notice this change.
+        // Without the trigger, the inventory misses that `unread` has expired, unless it reads the
+        // logs of that job again.
         try own.execute(
             "DROP TRIGGER log_update; UPDATE log SET closed_at = 0 WHERE job = 'unread'"
         )
         try add("new", closedAt: 0, by: own)
         #expect(try expired(at: 1_101) == ["new", "old"])
+        // A write through another connection makes the inventory rebuild itself from all logs.
         try add("foreign", closedAt: 0, by: Connection(path: folder.path + "/logs.db"))
         #expect(try expired(at: 1_101) == ["foreign", "new", "old", "unread"])
     }

@@ -35,6 +35,10 @@ import Vocabulary
         }
     }
 
+    /// `expected` has the names of the logs found, newest first.
+    ///
+    /// The logs a, b and c were closed 61, 60 and 10 seconds ago, and have two bytes each. The log
+    /// that crosses the size limit is still listed.
     @Test(arguments: [(61, 9, 9, "cba"), (60, 9, 9, "cb"), (61, 1, 9, "c"), (61, 9, 3, "cb")])
     func `recently closed logs are listed if not empty and within the age, count and size limits`(
         age: Int,
@@ -70,6 +74,7 @@ import Vocabulary
         await #expect(processExitsWith: .success) { [path = path as String] in
             let run = RunID("01RUN0000000000000000000A")
             let other = try SQLiteLogSink(path: path)
+            // The result is the length of the log: "ours" and "theirs", each with a newline.
             #expect(try await other.append([.out("theirs")], to: run) == 12)
             try await other.close(run)
         }
@@ -119,6 +124,7 @@ import Vocabulary
         let refusal = LogError.noSuchLog(run)
         await #expect(throws: refusal) { try await reader.read(run, from: 0, limit: 1) }
         await reader.wait(for: run, beyond: 0, timeout: .seconds(3_600))
+        // The wait has returned at once, and has not created the file.
         #expect(!FileManager.default.fileExists(atPath: path))
         // A file without tables, as between its making and its filling.
         try Data().write(to: URL(filePath: path))
@@ -157,6 +163,7 @@ import Vocabulary
             let connection = try Connection(path: path)
             try connection.execute(Self.firstTables)
             // Two lines of one chunk: "old" on standard output, then an empty note 5 ms later.
+            // A line is `length << 2 | stream`, its zigzag-encoded delay in ms, and its text.
             let lines: [UInt8] = [3 << 2, 0x02, 0x6F, 0x6C, 0x64, 2, 0x0A]
             try connection.run(
                 "INSERT INTO log VALUES(1, ?, 'a1', 1000, 0, NULL, 5, 5, 5, 0, 5)",
@@ -165,6 +172,7 @@ import Vocabulary
             try connection.run("INSERT INTO chunk VALUES(1, 0, 5, ?)", [.blob(lines)])
         }
         let reader = SQLiteLogReader(path: path)
+        // A reader sees no logs until a writer has upgraded the tables.
         await #expect(throws: LogError.noSuchLog(run)) {
             try await reader.read(run, from: 0, limit: 1)
         }

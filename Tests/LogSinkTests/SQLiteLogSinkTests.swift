@@ -28,7 +28,9 @@ import Vocabulary
         let sink = try SQLiteLogSink(path: folder.path + "/logs.db")
         let lines = try await sink.everything(of: run).map(\.line.string)
         let page = try await sink.read(run, from: 0, limit: 1)
+        // Offsets count every line and its newline, including the lines that were dropped.
         #expect(page.end == expected.reduce(0) { $0 + Int64($1.utf8.count) + 1 })
+        // The bytes kept before and after the dropped range fit within the limit.
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 4_000)
         let linesBeforeNewest = lines.prefix { $0 != "life 3 line 59" }.count
         #expect(linesBeforeNewest == lines.count - 1)
@@ -65,7 +67,7 @@ import Vocabulary
             _ = try await sink.append(batch, to: run)
             try await sink.close(run)
         }
-        #expect(folder.bytes > 8 << 20)
+        #expect(folder.bytes > 8 << 20)  // The 150 logs have 64,000 bytes each.
         clock.advance(by: .seconds(60))
         let policy = LogRetention(
             age: .seconds(1),
@@ -74,6 +76,7 @@ import Vocabulary
             now: clock.now
         )
         #expect(try await sink.prune(policy).count == 150)
+        // The write-ahead log, of about 4 MB, may remain.
         #expect(folder.bytes < 6 << 20, "\(folder.bytes) bytes on disk")
     }
 

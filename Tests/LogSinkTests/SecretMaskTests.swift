@@ -29,9 +29,9 @@ import Vocabulary
         ("aaaaaaa b", ["aaaa"], "*** b"),
         ("xabcd-", ["xabc", "bcde"], "***d-"),
         ("xabcde-", ["xabc", "bcde"], "***-"),
-        // Nearly, but not.
+        // A part of a secret, or a secret broken by a newline, is not masked.
         ("hunter hunte\nr2", ["hunter2"], "hunter hunte\nr2"),
-        // Several lines, and what is too short to be covered.
+        // Each line of a secret is masked separately, unless it is shorter than 4 bytes.
         ("BEGIN\nline one\nxy\nline two\n", ["line one\r\nxy\nline two"], "BEGIN\n***\nxy\n***\n"),
         ("abc", ["abc"], "abc"),
         ("nothing", [], "nothing"),
@@ -45,6 +45,7 @@ import Vocabulary
         var filter = SecretFilter(SecretMask([Array("hunter2".utf8)]))
         #expect(filter.redact(Array("say hunt".utf8)) == Array("say ".utf8))
         #expect(filter.redact(Array("ing\n".utf8)) == Array("hunting\n".utf8))
+        // Even a complete match is held back until the next byte arrives.
         #expect(filter.redact(Array("hunter2".utf8)) == Array("".utf8))
         #expect(filter.redact(Array("\n".utf8)) == Array("***\n".utf8))
     }
@@ -101,6 +102,7 @@ import Vocabulary
         for line in lines { #expect(masked("x \(line)\n", secrets) == "x ***\n") }
     }
 
+    // A line of more than 4,096 bytes is masked in pieces, and none may be under 4 bytes.
     @Test(arguments: [4_096, 4_097, 4_099, 4_100, 8_192, 10_000])
     func `no piece of a line is left, however long it is`(_ length: Int) {
         let secret = (0..<length).map { "\($0 * 7_919 % 10)" }.joined()

@@ -34,7 +34,7 @@ import Vocabulary
         var logs = [0, 1, 7, 900].flatMap { lines in
             [0, 64, 10_000].map { log("R\(lines)-\($0)", lines: lines, limit: $0) }
         }
-        logs[4].facts.results = ["rows": "2"]
+        logs[4].facts.results = ["rows": "2"]  // Any one log with facts will do.
         try await sink.add(logs)
         for log in logs {
             let twin = RunID("T\(log.run)")
@@ -67,6 +67,7 @@ import Vocabulary
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
         var logs = (1...6).map { log("R\($0)", lines: 1) }
+        // The newest log's limits apply to the job: six logs become five, three, and then none.
         logs[5].keep.runs = 5
         logs[5].keep.age = .seconds(60)
         try await sink.add(logs)
@@ -105,6 +106,7 @@ import Vocabulary
             of: [RunID("none")] + logs.map(\.run),
             limit: 100
         )
+        // `none` has no page, `cut` exceeded its size limit, and `long` does not fit in its page.
         #expect(pages.count == 3)
         #expect(
             pages.compactMap { WholeLog($1, of: $0, job: job, keep: logs[0].keep) } == [logs[0]]
@@ -136,6 +138,7 @@ import Vocabulary
         ] as [Value]
     )
     func `is refused with an impossible range`(stretch: Value) {
+        // The fields are the run, the job, the size limit, the age limit and the ranges.
         #expect(WholeLog(["R", "J", 1, 1, [["out", 0, "YQ=="]]]) != nil)
         #expect(WholeLog(["R", "J", 1, 1, [stretch]]) == nil)
     }

@@ -17,6 +17,7 @@ import Vocabulary
 
     @Test func `every field is read, and written back to the same spec`() throws {
         let spec = try CalendarDocument.decodeSpec(value(Self.whole))
+        // Bit 0 is Sunday and bit 6 Saturday.
         #expect(spec.calendar.weekdays == 0b011_1111)
         #expect(spec.calendar.included.count == 2 && spec.calendar.periods.count == 1)
         let written = CalendarDocument.encodeSpec(spec)
@@ -37,9 +38,11 @@ import Vocabulary
         #expect(body.eras.map(\.calendar.weekdays) == [2, 3, 4, 5])
         let bytes = CalendarDocument.encodeBody(body)
         #expect(try CalendarDocument.decodeBody(bytes) == body)
+        // An edit that leaves the days unchanged adds no era.
         spec.description = "other words"
         let described = body.edited(with: spec, at: at(90))
         #expect(described.eras == body.eras && described.spec.description == "other words")
+        // Nor does one that is dated before the previous edit.
         spec.calendar.weekdays = 99
         #expect(body.edited(with: spec, at: at(5)).eras == body.eras)
     }

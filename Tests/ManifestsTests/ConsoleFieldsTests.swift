@@ -56,7 +56,7 @@ private struct ConsoleField {
     /// With dots, and `*` for any entry of a list or map.
     let path: String
     let field: FieldDescription
-    /// Those of the mapping that it stands in.
+    /// The variants of the mapping that contains the field, such as the types of channel.
     var variants: [Shape.Variant] = []
 
     /// These fields and all that stand in them, each before those that it holds.
@@ -96,12 +96,15 @@ private struct ConsoleField {
         return "  '\(path)': { \(written.joined(separator: ", ")) },"
     }
 
-    /// The words of the variants that have it so.
+    /// The names of the variants that have this field in a form that satisfies `holds`.
     private func types(where holds: (FieldDescription) -> Bool) -> [String] {
         variants.filter { $0.fields.contains { $0.name == path && holds($0) } }.map(\.word)
     }
 
-    /// What can be offered as it is: no form such as `allow(N)`, but an example of one.
+    /// The literal values that the console can suggest.
+    ///
+    /// A form with a placeholder, such as `allow(N)`, is left out. If the phrase also has literal
+    /// forms, the field's example is added to them.
     private var words: [String] {
         field.shape.choices.flatMap { choice -> [String] in
             if case .word(let words) = choice { return words }

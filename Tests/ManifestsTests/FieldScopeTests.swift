@@ -30,6 +30,7 @@ import Vocabulary
 
     @Test func `is not warned of if the tenant gives it to all jobs`() throws {
         let spec = try JobSpec(checking: ["shell": "true", "start_deadline": "2h"], zones: zones)
+        // The tenant's default of 120m equals the job's 2h; with 3h, the job has set its own value.
         let counts = ["120m", "3h"].map {
             spec.ignoredFields(besides: ["start_deadline": $0]).count
         }

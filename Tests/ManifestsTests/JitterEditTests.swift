@@ -33,6 +33,9 @@ import Vocabulary
             var job = Job(spec: spec(text, jitter: draw()))
             var now = start
             var times: [Instant] = []
+            // Edit the jitter at each of these times, and collect the scheduled times (without
+            // their delay) of all fires up to then. The last edit comes after all of the day's
+            // fires.
             for seconds in [4, 100, 1_000, 30_000, 200_000] {
                 let inForce = try schedule(of: job)
                 let edit = start.advanced(by: .seconds(seconds))
@@ -40,6 +43,7 @@ import Vocabulary
                 let commit = edit.advanced(by: .seconds(30))
                 let fires = inForce.fires(in: now..<commit)
                 times += fires.map { $0 - inForce.delay(at: $0) }
+                // Searching backwards finds the same fires as searching forwards.
                 #expect(Array(fires.reversed()) == Array(Array(fires).reversed()))
                 job = job.edited(with: spec(text, jitter: draw()), at: edit)
                 now = commit
@@ -78,6 +82,8 @@ import Vocabulary
         let stored = JobDocument.encodeBody(Job(spec: old).edited(with: new, at: edit))
         let legacy = JobDocument.removingNewerFields(from: try JSON.parse(stored))
         let edited = try schedule(of: JobDocument.decodeBody(JSON.bytes(legacy)))
+        // Without the newer fields, the old jitter applies up to the edit and the new one from then
+        // on.
         let before = edit.advanced(by: .seconds(-9_000))..<edit
         for (spec, range) in [(old, before), (new, edit..<edit.advanced(by: .seconds(9_000)))] {
             let expected = try schedule(of: Job(spec: spec)).fires(in: range)

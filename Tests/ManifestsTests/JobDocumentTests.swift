@@ -145,6 +145,7 @@ func value(_ json: String) throws -> Value {
             }
         }
         var random = SeededGenerator(seed: 11)
+        // A valid body with one to four random bytes replaced may be refused, but must not trap.
         let sound = Array(#"{"spec":\#(Self.whole)}"#.utf8)
         for _ in 0..<2_000 {
             var bytes = sound
@@ -221,6 +222,7 @@ func value(_ json: String) throws -> Value {
     ]
 
     @Test func `an invalid schedule is reported with its position`() throws {
+        // `start` is the offset of the invalid field `25x`, which is three characters long.
         for (text, start) in [("0 25x * * *", 2), ("CRON_TZ=UTC  0 25x * * *", 15)] {
             let error = #expect(throws: FieldErrors.self) {
                 try JobDocument.decodeSpec(["shell": "x", "schedule": .string(text)], zones: zones)

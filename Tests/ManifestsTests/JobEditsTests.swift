@@ -35,6 +35,7 @@ import Vocabulary
         moved.rules.jitter = .seconds(60)
         let edited = job.edited(with: moved, at: at(90))
         var ended = era("@hourly", until: 90)
+        // An era that ends with a change of jitter keeps the delays of its old jitter.
         ended.keepsDelay = true
         #expect(edited.eras == [ended])
         var other = moved
@@ -108,7 +109,7 @@ import Vocabulary
         #expect(paused.paused(reason: "", at: at(20)).pause?.until == nil)
         let other = paused.paused(reason: "b", until: at(95), at: at(20))
         #expect(other.pause?.until == at(95))
-        // What has ended is no longer reported.
+        // The first pause ended at 90, so after a change at 93 only the reason "b" remains.
         #expect(
             other.paused(reason: "c", at: at(93)).resumed(from: "c", at: at(94)).pause
                 == Pause(reason: "b", since: at(10), until: at(95))
@@ -132,6 +133,7 @@ import Vocabulary
     }
 
     @Test func `a change and its reversal are one era if nothing lay between them`() {
+        // Both edits are at minute 10, so "@daily" was in force for no time.
         let back = job.edited(with: spec("@daily"), at: at(10)).edited(with: job.spec, at: at(10))
         #expect(back.edited(with: spec("@daily"), at: at(20)).eras == [era("@hourly", until: 20)])
     }
@@ -142,6 +144,7 @@ import Vocabulary
             many = many.edited(with: spec("\(minute) * * * *"), at: at(minute))
         }
         #expect(many.eras.count == JobSpec.eraLimit)
+        // The limit is 8 eras.
         #expect(many.eras.map(\.until) == (13...20).map { at($0) })
     }
 }

@@ -172,6 +172,7 @@ extension ManifestCheck {
                 Reference(.template, "short"), Reference(.secret, "db"), Reference(.job, "load"),
             ]
         )
+        // An escalation step without a channel uses the policy's own, so `chat` appears twice.
         let ofPolicy = ManifestKind.policy.references(in: specs[1])
         #expect(
             ofPolicy == [

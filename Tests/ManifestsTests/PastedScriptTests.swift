@@ -5,6 +5,10 @@ import Testing
 import Vocabulary
 
 @Suite struct `A pasted script` {
+    /// Each row has a command, the program that runs it, and the code of its warning, if any.
+    ///
+    /// A `#!` line counts only if it has an absolute path and no carriage return. The warnings
+    /// about hidden failures apply only to shells, and `set -e` or `pipefail` prevents them.
     @Test(arguments: [
         ("#!/bin/bash\na", "/bin/bash", ""),
         ("\n#!/usr/bin/python3\na | b\nc", "/usr/bin/python3", ""),

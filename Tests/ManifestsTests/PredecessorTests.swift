@@ -17,6 +17,7 @@ import Vocabulary
         #expect(try after("[2024, 1.50, load]") == ["1.50", "2024", "load"])
     }
 
+    /// In a list `1.50` is kept as text; alone it is parsed as a number, which loses its digits.
     @Test(arguments: ["-1", "1.50"]) func `cannot be a negative or decimal number`(number: String) {
         #expect(throws: Problem.self) { try after(number) }
     }

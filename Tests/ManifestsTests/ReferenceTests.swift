@@ -51,7 +51,7 @@ import Vocabulary
         #expect(try JobSpec(checking: spec, zones: zones).task.kind == kind)
     }
 
-    /// Some fields need others beside them, so each example is tried in many specs that are taken.
+    /// Some fields depend on others, so each example is tried in many valid specs until one passes.
     @Test(.tags(.randomized), arguments: Manifest.Subject.allCases)
     func `has an example of each field that is valid in its place`(subject: Manifest.Subject) {
         var taken: Set<String> = []

@@ -130,6 +130,8 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
     }
 
     @Test(arguments: [
+        // Each row has a schedule, its first day, and its first three times as month, day and UTC
+        // hour. The zone is Berlin, which is at UTC+1, and at UTC+2 from 28 March to 31 October.
         ("every second monday at 9", "2027-03-10", ["03-15T08", "03-29T07", "04-12T07"]),
         ("every second monday at 9", "2027-03-22", ["03-22T08", "04-05T07", "04-19T07"]),
         ("every 3 days at 9", "2027-01-29", ["01-29T08", "02-01T08", "02-04T08"]),

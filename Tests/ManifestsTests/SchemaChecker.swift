@@ -22,6 +22,7 @@ final class SchemaChecker {
     func faults(of value: Value) -> [String] { faults(of: value, root, at: "").sorted() }
 
     private func faults(of value: Value, _ schema: Value, at path: String) -> [String] {
+        // A schema may be a Boolean: `true` accepts every value, and `false` none.
         guard let keywords = schema.object else { return schema == true ? [] : ["\(path) unknown"] }
         return keywords.filter { !Self.silent.contains($0.key) }.flatMap { keyword, argument in
             inner(faultsOf: value, keyword, argument, in: schema, at: path)
@@ -37,6 +38,7 @@ final class SchemaChecker {
         in schema: Value,
         at path: String
     ) -> [String]? {
+        // Checks each member of `value` against the schemas that apply to its name.
         func members(_ schemas: (String) -> [Value]) -> [String] {
             (value.object ?? [:]).flatMap { name, member in
                 schemas(name).flatMap { faults(of: member, $0, at: "\(path)/\(name)") }

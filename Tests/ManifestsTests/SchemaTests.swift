@@ -14,7 +14,7 @@ import Vocabulary
         JSONSchema(for: .describing, texts: .ofManifests).value(of: shape)
     }
 
-    /// As a checker reads it, which knows nothing of fields that are text.
+    /// Parses `yaml` as an outside schema checker would, without knowing which fields are text.
     private func read(_ yaml: String) throws -> Value {
         try #require(YAML.parse(Array(yaml.utf8)).first)
     }
@@ -66,6 +66,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each fault is a JSON pointer, followed by the rule of the schema that is broken there.
         ("{shell: x, shedule: '@daily'}", "/spec/shedule unknown"),
         ("{shell: {command: x, limits: {memroy: 1GB}}}", "/spec/shell/limits/memroy unknown"),
         ("{shell: x, overlap: nonsense}", "/spec/overlap pattern"),

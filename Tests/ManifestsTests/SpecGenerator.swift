@@ -54,6 +54,7 @@ struct SpecGenerator {
         case .word(let words): return .string(pick(words))
         case .phrase(let forms, pattern: _):
             let form = pick(forms).replacing("(N)", with: "(2)").replacing("NAME", with: "n1")
+            // Any remaining capitals mark a placeholder, so the example is preferred.
             return form.contains(where: \.isUppercase) ? example ?? .string(form) : .string(form)
         case .flag: return .bool(happens(50))
         case .integer(let range):
@@ -98,6 +99,7 @@ struct SpecGenerator {
             let isWritten =
                 switch field.presence {
                 case .required: !happens(mistakes)
+                // About four optional fields are written, however many there are, but at most half.
                 case .optional: happens(min(50, 400 / fields.count))
                 case .alternative(let other):
                     // The chosen one is written, with occasional mistakes, and often also one

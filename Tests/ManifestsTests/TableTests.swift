@@ -70,10 +70,11 @@ import Vocabulary
             #expect(Set(task.shape.fields.map(\.name)).subtracting(written) == [], "\(task.name)")
         }
         let written = Set(specs.flatMap(names))
-        // A template in place is kept as it is written.
+        // An inline template is stored as it was written, so its fields are not checked here.
         let fields = Set(ManifestKind.job.shape.allFields.map(\.name))
             .subtracting(ManifestKind.template.shape.allFields.map(\.name))
-        // The command line puts a text in the place of a reference.
+        // Only the fields of a file reference are never stored, because the command line replaces
+        // the reference with the content of the file.
         #expect(fields.subtracting(written) == Set(FileReference.table.names))
     }
 
@@ -86,6 +87,7 @@ import Vocabulary
         let refusal = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(spec, zones: zones)
         }
+        // Validation stops at one error beyond the limit, which shows that there are more.
         #expect(refusal?.errors.count == Problem.errorLimit + 1)
     }
 
@@ -149,6 +151,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // `shell`, `to` and `pool` take strings. The other fields can hold numbers.
             ("shell: true", ["shell": "true"]), ("to: +15550100", ["to": "+15550100"]),
             ("to: [+15550100]", ["to": ["+15550100"]]), ("pool: 2.0", ["pool": "2.0"]),
             ("after: 2", ["after": 2]), ("quotas: {jobs: 100}", ["quotas": ["jobs": 100]]),

@@ -26,6 +26,7 @@ import Vocabulary
         var scope = TokenScope(name: "ci", tenant: "shop", role: .editor)
         let plain = #"{"name":"ci","role":"editor","tenant":"shop"}"#
         #expect(scope.body == Array(plain.utf8))
+        // Without `made_by`, the creator is the record's author.
         scope.creator = "li"
         #expect(try read(plain) == scope)
         scope.creator = "ada"

@@ -36,6 +36,7 @@ struct `Every route` {
                 tokens.append(("\(role.word) of \(tenant)", made.document.text("token")))
             }
         }
+        // Each user makes a personal token as an admin, and is then changed as the name says.
         for (name, change): (String, Value) in [
             ("admin", [:]), ("admin-made-reader", ["role": "reader"]),
             ("admin-removed", ["role": .null]),
@@ -178,6 +179,10 @@ struct `Every route` {
         ]
     }
 
+    /// Another tenant gets 404, which does not reveal that an object exists, and 403 for nodes and
+    /// the cluster.
+    ///
+    /// The app "hid" owns "hid/own", but not "hidden", which only begins like it.
     @Test func `hides another tenant's things, and another app's`() async throws {
         let cluster = try await MasterCluster()
         let job = try await cluster.makeJob(

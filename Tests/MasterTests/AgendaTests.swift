@@ -88,11 +88,14 @@ import Vocabulary
             try await cli.makeRuns(1, of: "load", ending: .succeeded)
             let agenda = try await cli.get("agenda?from=\(hour(0))&to=\(hour(3))")
             #expect(agenda.column("job") == ["load"] && agenda.column("starts") == [3])
+            // If `load` succeeds, `rescue` and `thank` are skipped, which counts as ended for
+            // `tidy`. `held` is paused.
             #expect(agenda.column("followers") == [["sum", "tidy"]] && agenda["complete"] == true)
             #expect(agenda.column("usual_ms").first?.integer != nil)
             for query in ["filter=name:sum", "from=\(hour(-99))&to=\(hour(-90))"] {
                 #expect(try await cli.get("agenda?" + query)["items"] == [])
             }
+            // These are a range of over 31 days, an end before the start, and an invalid filter.
             for query in ["to=\(hour(800))", "to=\(hour(-99))", "filter=state:odd"] {
                 #expect(try await cli.cluster.ask("GET", "/v1/agenda?" + query).status == 400)
             }
@@ -115,6 +118,7 @@ import Vocabulary
             }
             let both: Value = ["a", "b"]
             let whole = try await agenda()
+            // Of the five hourly starts, the pauses from hour 1 suppress those at hours 1 and 2.
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
             let parts = cli.cluster.master.context
@@ -124,8 +128,9 @@ import Vocabulary
                 nameLimit: 3
             )
             #expect(cut.items.map(\.jobs) == [["a", "b"], ["a"]] && !cut.isComplete)
-            // Each step: a request to resume `a`, and the jobs that each of the four pauses then
-            // has.
+            // Each step has a request to resume `a`, and the jobs that each of the four pauses then
+            // has. The first two requests cancel nothing, since `from` requires `planned` and must
+            // not be null. The third cancels one `disk` pause, and the fourth the other.
             let steps: [(Value, [Value])] = [
                 (["from": .of(hour(1))], [both, both, both, both]),
                 (["planned": true, "from": .null], [both, both, both, both]),

@@ -63,6 +63,7 @@ extension TestCLI {
 @Suite(.tags(.integration)) struct `The alerting API` {
     @Test func `lists a job's recipients, but not for an app's token`() async throws {
         try await TestCLI.withAlerts { cli in
+            // The policy alerts `ops` at once, and `pager` after 15 minutes.
             #expect(try await cli.get("jobs/a/audience").column("after_ms") == [0, 900_000])
             #expect(try await cli.get("jobs/b/audience")["items"] == [])
             #expect(
@@ -111,6 +112,7 @@ extension TestCLI {
             func simulate(_ body: Value) async throws -> Value {
                 try await cli.cluster.ask("POST", "/v1/policies:simulate", body).document
             }
+            // Added to `nightly`, the draft covers `b`. In its place, it leaves `a` without alerts.
             let draft: Value = ["when": "failed", "channel": "pager", "jobs": "b"]
             let added = try await simulate(["spec": draft])
             #expect(added["items"] == [["channel": "pager", "alerts": 1, "messages": 1]])
@@ -132,8 +134,10 @@ extension TestCLI {
                 try await cli.cluster.ask("POST", "/v1/templates:preview?tenant=\(tenant)", body)
                     .document
             }
+            // Without a run, the preview uses a sample: a failure of the job `report` on `web1`.
             #expect(try await preview(["spec": spec])["document"]?["title"] == "FAILED report web1")
             let body: Value = ["spec": spec, "run": run, "language": "zh"]
+            // `makeRuns` claims its runs as the node `n9`.
             #expect(try await preview(body)["document"]?["title"] == "失败 a n9")
             #expect(try await preview(body, in: "shop")["status"] == 404)
             #expect(
@@ -187,6 +191,7 @@ extension TestCLI {
         try await TestCLI.withAlerts { cli in
             let alert = try await cli.alerts()[0]
             await cli.done("message send ops Unrelated")
+            // The quota admits the first resend, and refuses the second.
             await cli.done("tenant set default messages=1")
             let copy = await cli.done("message resend \(alert.id) -o json").document
             #expect(copy.column("title") == [.string(alert.document.title)])
@@ -217,6 +222,7 @@ extension TestCLI {
             }[0]
             for (message, code) in [
                 (abridged, "message-text-not-kept"),
+                // `sent[1]` is the escalation to `pager`.
                 (sent[1], "alert-not-repeatable"), (waiting, "message-on-its-way"),
                 (hidden, "message-text-not-kept"),
             ] {

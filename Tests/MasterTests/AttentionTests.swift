@@ -42,6 +42,7 @@ struct `A problem that a master reports` {
             "busy",
             ["shell": "true", "schedule": "0 3 * * *", "overlap": "allow"]
         )
+        // Many newer runs of another job must not hide the failure.
         let open = try await runs.start(busy, 1_005)
         #expect(open.count == 1_005)
         // The counts include all of the open runs.
@@ -77,6 +78,7 @@ struct `A problem that a master reports` {
                     "no node can run it: n1 does not match the job's where field: room=cellar"
                 )
         }
+        // The other two jobs have no eligible node either, but neither is due yet.
         #expect(try await items(cluster).keys.sorted() == ["lonely"])
         let lonely = try #require(try await items(cluster)["lonely"])
         #expect(lonely.text("hint") == "rota why lonely --at " + lonely.text("instant"))
@@ -134,6 +136,7 @@ struct `A problem that a master reports` {
             ["shell": "true", "schedule": "@every 1s", "time_zone": "America/Los_Angeles"]
         )
         await node.gossip.setZoneData("2026a", missing: ["America/Los_Angeles", "US/Pacific"])
+        // US/Pacific is an old name, which is in a separate package from America/Los_Angeles.
         let words = "n1: it has no time zone US/Pacific: install tzdata-legacy"
         try await requireEventually {
             let summary = try await cluster.ask("GET", "/v1/cluster").document

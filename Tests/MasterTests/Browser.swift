@@ -88,6 +88,7 @@ final class Browser {
         call.headers = headers.map { ($0, $1) } + [("Content-Type", type)]
         let answer = try await client.send(call)
         if let cookie = answer.header("set-cookie") {
+            // A browser may send unrelated cookies too.
             headers["Cookie"] = "other=1; " + cookie.prefix { $0 != ";" }
         }
         return answer

@@ -40,6 +40,7 @@ import Workers
         Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.health,
         Reasons.sentences, Reasons.waits, Reasons.warnings, Reasons.why,
     ]
+    /// The catalogues whose sentences are stored as text, and must be parsed back into reasons.
     private static let stored: [any Catalogue] = [
         Reasons.endings, Reasons.incidents, Reasons.notifierFailures, Reasons.steps,
     ]
@@ -50,6 +51,7 @@ import Workers
         let sources = URL(filePath: #filePath + "/../../../Sources").standardized
         let paths = try FileManager.default.subpathsOfDirectory(atPath: sources.path)
         let type = "(?:Plain(?:ProblemType|Sentence)|(?:ProblemType|Sentence)<[^>]+>)"
+        // This matches declarations such as `let x = Sentence<Int>("code"`, and captures the code.
         let declaration = try NSRegularExpression(
             pattern: #"(?m)^ *[a-z].* \#(type)\(\s*"([^"]+)""#
         )

@@ -85,6 +85,7 @@ import Vocabulary
                 "WARN versions"
             ]
         )
+        // Node b is alive in the store, but unknown to gossip.
         #expect(troubles(FleetChecks.of([node("a")], liveNodes: [NodeName("b")])) == ["FAIL ports"])
         #expect(troubles(FleetChecks.of([], liveNodes: [])) == ["FAIL members"])
     }
@@ -111,10 +112,12 @@ import Vocabulary
     }
 
     @Test func `judges a host's disk and time zone data`() {
+        // Below 5 GiB is a warning, and below the reserve of 64 MiB is a failure.
         let free: [Int64] = [6 << 30, 4 << 30, 60 << 20]
         #expect(
             free.map { CheckResult.disk("/", free: $0, of: 1 << 40).status } == [.ok, .warn, .fail]
         )
+        // Time zone data from before last year gets a warning.
         let in2027 = Instant(unixSeconds: 1_800_000_000)
         #expect(
             ["2026a", "2025c"].map { CheckResult.zoneData($0, lacking: nil, at: in2027).status }

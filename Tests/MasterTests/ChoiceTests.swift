@@ -32,6 +32,7 @@ import Vocabulary
 
     @Test func `matches a name prefix that equals the name of the kind`() async throws {
         try await TestCLI.with { cli in
+            // `-o name` puts the kind before the name, so `pool/b1` is printed as `pool/pool/b1`.
             for name in ["pool/a", "pool/b1", "b2"] { await cli.done("pool add \(name) limit=1") }
             #expect(await cli.done("pool rm 'pool/b*' --yes -o name").output == "pool/pool/b1\n")
             #expect(await cli.done("pool rm 'pool/*' --yes -o name").output == "pool/pool/a\n")
@@ -110,6 +111,7 @@ import Vocabulary
             let outcome = await cli.rota("job run a b -p x=2 --wait")
             #expect(outcome.code == .failed && outcome.output.contains("job/a will run"))
             #expect(await waitingJobs("--since 1h", cli) == ["a"])
+            // Here `1h` means an hour ago, which is before the start was requested.
             #expect(await waitingJobs("--to 1h", cli) == [])
             #expect(await waitingJobs("--from tomorrow", cli) == [])
         }
@@ -122,6 +124,7 @@ import Vocabulary
             other.state.withLock { $0.input = Array("a".utf8) }
             cli.state.withLock { state in
                 state.input = Array("b".utf8)
+                // The other user adds the object just before this command's first write.
                 state.interruption = { await other.done(line + " description=theirs") }
             }
             #expect(await cli.rota(line).code == .conflict)

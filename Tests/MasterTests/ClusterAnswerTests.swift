@@ -50,6 +50,7 @@ import Vocabulary
         try await cluster.end()
     }
 
+    /// In these fields `null` is an error, whereas in most others it counts as an omitted field.
     @Test(
         arguments: [
             ("/v1/cluster/keys", ["forget": .null], "#/forget"),
@@ -74,7 +75,7 @@ import Vocabulary
 
     @Test func `refuse an oversized join request with 413`() async throws {
         let cluster = try await MasterCluster()
-        let noise = String(repeating: "x", count: 5_000)
+        let noise = String(repeating: "x", count: 5_000)  // The limit is 4,096 bytes.
         #expect(
             try await cluster.ask("POST", "/v1/cluster/members:join", text: noise).status == 413
         )

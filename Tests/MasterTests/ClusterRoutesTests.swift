@@ -17,6 +17,7 @@ import Vocabulary
 
 @Suite(.tags(.integration), .serialized)
 struct `Members in a master's report` {
+    /// A member is reported once it lags by more than 10 revisions, so the test commits 12.
     @Test func `are healthy, or listed with their problems`() async throws {
         let cluster = try await MasterCluster()
         let (healthy, failing) = (
@@ -47,7 +48,7 @@ struct `Members in a master's report` {
         #expect(summary["seen_by"] == "m1")
         #expect(summary["troubles"] == 3)
         #expect(summary["revision"] == .string(head.description))
-        #expect(summary["use"] == 1)
+        #expect(summary["use"] == 1)  // The id of the cluster key in use.
         let items = summary["items"]?.array ?? []
         #expect(items.compactMap { $0["name"]?.string } == ["m1", "n1", "n2"])
         #expect(items.map { $0["troubles"]?.array?.count } == [0, 0, 3])
@@ -66,7 +67,7 @@ struct `Members in a master's report` {
             cluster.master.context.gossip.members.first { $0.name.text == "n1" }
         )
         unheard.position = .start
-        unheard.isKnownIndirectly = true
+        unheard.isKnownIndirectly = true  // Such a member is not reported as lagging.
         #expect(snapshot.incidents(of: unheard).isEmpty)
         let findings = FleetChecks.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not reported its job list revision yet")))
@@ -79,6 +80,7 @@ struct `Members in a master's report` {
     }
 
     @Test(arguments: [
+        // A clock is skewed if it is more than 250 ms off, and out if more than 1 s.
         (0, "ok"), (250, "ok"), (-250, "ok"), (251, "skewed"), (-251, "skewed"), (1_000, "skewed"),
         (1_001, "out"), (-1_001, "out"),
     ])

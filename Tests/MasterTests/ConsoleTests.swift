@@ -76,6 +76,7 @@ import Vocabulary
                 token: cluster.token(tenant: tenant, role: .admin)
             )
             #expect(answer.status == 422)
+            // The URL is the master's own API, whose 401 proves that it was fetched.
             #expect(answer.document.text("detail").contains("HTTP 401") == isFetched)
         }
         try await cluster.end()

@@ -89,6 +89,7 @@ struct `Credentials in edits` {
 
     @Test func `keep a channel's stored secret only with the same host and TLS`() async throws {
         let cluster = try await MasterCluster()
+        // `sealed:hidden` is what readers see of a secret; in an edit it keeps the stored one.
         let mail: Value = [
             "type": "mail", "url": "smtp://mail.example.org", "from": "rota@example.org",
             "user": "rota", "secret": "sealed:hidden",
@@ -103,6 +104,7 @@ struct `Credentials in edits` {
         #expect(try await status(["starttls": true, "rate": 5, "to": "ada@example.org"]) == 200)
         #expect(try await status(["starttls": false]) == 422)
         #expect(try await status(["starttls": false, "secret": "hunter2"]) == 200)
+        // Once TLS is off, an edit that leaves it off, or turns it on, may keep the secret.
         #expect(try await status(["starttls": false, "rate": 6]) == 200)
         #expect(try await status([:]) == 200)
         try await cluster.end()

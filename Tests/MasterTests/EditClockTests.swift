@@ -18,6 +18,7 @@ import Vocabulary
     }
 
     @Test func `follows the majority of clocks, even if this master's clock differs`() {
+        // The correction is the median of all offsets, including this master's own offset of 0.
         #expect(correction([]) == 0)
         #expect(correction([-8_000, -8_010, -7_990]) == -7_995)
         #expect(correction([3_600_000, 3_600_000]) == 3_600_000)
@@ -30,6 +31,7 @@ import Vocabulary
 
     @Test func `is refused if accuracy is required and this master's clock is off`() throws {
         try clock([]).requireAccurateClock()
+        // Offsets of up to 500 ms are tolerated.
         try clock([100, 90]).requireAccurateClock()
         let problem = #expect(throws: Problem.self) {
             try clock([-8_000, -8_000]).requireAccurateClock()

@@ -104,6 +104,7 @@ struct `Edits through a master` {
         let pointers = refused.document["errors"]?.array?.compactMap { $0["pointer"]?.string }
         #expect(pointers == [pointer])
         #expect(try await cluster.names() == ["a"])
+        // No refused request has added a key to the cluster's first one.
         #expect(
             try await cluster.ask("GET", "/v1/cluster/keys").document["items"]?.array?.count == 1
         )
@@ -159,6 +160,7 @@ struct `Edits through a master` {
             let applied = try await cluster.ask("POST", "/v1/apply", text: items)
             #expect(applied.document["errors"]?.array?.first?["detail"] == .string(sentence))
         }
+        // `-0` is parsed as the integer 0, which a text field accepts; its sign must be kept.
         let made = try await cluster.ask("POST", "/v1/jobs", text: body("-0"))
         #expect(made.status == 201)
         #expect(made.document["spec"]?["shell"]?["environment"]?["A"] == "-0")

@@ -30,12 +30,13 @@ import Vocabulary
         endpoints.flatMap { [$0.queryType, $0.bodyType, $0.responseType] + $0.lineTypes }
     }
 
+    /// Each `{…}` in a pattern must have one parameter in the endpoint's path type.
     @Test func `has a step for each pair of braces in its pattern`() {
         #expect(!endpoints.isEmpty)
         #expect(endpoints.filter { $0.segmentCount != $0.captures.count }.map(\.pattern) == [])
     }
 
-    /// A field that is tied to another one's property does not come back as it was.
+    /// Detects a field that is bound to the wrong property, since its value would not round-trip.
     @Test func `has examples that decode without errors and encode to the same value`() throws {
         for type in payloads { try expectRoundTrip(of: type) }
     }

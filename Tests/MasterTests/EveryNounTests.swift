@@ -53,6 +53,7 @@ import Vocabulary
     }
 
     @Test func `lists, shows, completes and filters alike`() async throws {
+        // This guards against a list of nouns that is too short to prove anything.
         #expect(nouns.count >= ManifestKind.allCases.count + 10)
         try await TestCLI.populated { cli in
             for noun in nouns {
@@ -108,7 +109,7 @@ import Vocabulary
             }
             for noun in nouns {
                 let name = try await first(noun, cli)
-                // Where there is no `add`, `set` makes what is not there.
+                // For a noun without `add`, `set` creates a missing object, and so is not tested.
                 let verbs: [CommonVerb] =
                     [.show, .edit, .remove] + (command(noun, .add) == nil ? [] : [.set])
                 for command in verbs.compactMap({ command(noun, $0) }) {

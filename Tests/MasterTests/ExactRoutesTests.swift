@@ -31,6 +31,7 @@ struct `The API` {
             #expect(answer.status == 200, "\(method) \(path): \(answer.document)")
             #expect(answer.document["dry_run"] == true, "\(method) \(path)")
         }
+        // These routes have no dry run, and so refuse the parameter.
         for path in ["/v1/jobs/a/runs?dry_run=1", "/v1/cluster/keys?dry_run=1"] {
             #expect(try await cluster.ask("POST", path).status == 400)
         }
@@ -84,6 +85,7 @@ struct `The API` {
         let known = ["If-None-Match": "\"1\""]
         let same = try await cluster.send("GET", "/v1/jobs/a", headers: known)
         #expect(same.status == 304 && same.body.isEmpty && same.header("etag") == "\"1\"")
+        // One matching version in a list is enough. After the edit, version 1 is outdated.
         let list = ["If-Match": "\"1\", \"8\""]
         #expect(try await cluster.ask("PUT", "/v1/jobs/a", spec, headers: list).status == 200)
         #expect(try await cluster.ask("GET", "/v1/jobs/a", headers: known).status == 200)

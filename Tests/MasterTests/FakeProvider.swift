@@ -102,7 +102,9 @@ final class FakeProvider: Sendable {
         let method = isPosted ? "client_secret_post" : "client_secret_basic"
         let offered =
             answers.authentication.isEmpty ? ["client_secret_basic"] : answers.authentication
+        // The client must authenticate in exactly one way, and in one that is offered.
         guard isBasic != isPosted, offered.contains(method) else { return nil }
+        // A JWT with an empty header (`e30` is `{}` in Base64) and a dummy signature.
         let token = "e30.\(Base64.urlText(JSON.bytes(answers.idToken))).x"
         return ["id_token": .string(token), "access_token": "a"]
     }

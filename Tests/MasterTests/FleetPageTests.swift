@@ -10,6 +10,7 @@ import Vocabulary
 
 @testable import Master
 
+/// With their other fields, only two items that contain this text fit in a page.
 private let thirdOfPage = String(repeating: "x", count: PageLimits.bytes / 3)
 
 @Suite(.tags(.integration))

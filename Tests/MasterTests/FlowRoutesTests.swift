@@ -7,6 +7,7 @@ import Vocabulary
 @Suite struct `Edits of chains` {
     @Test func `are refused with the path, and leave the links right`() async throws {
         let cluster = try await MasterCluster()
+        // Applies the job, and returns the first error, or "" if the job was saved.
         func refusal(_ name: String, _ spec: Value) async throws -> String {
             let job: Value = [
                 "name": .string(name), "spec": spec.with(["shell": spec["shell"] ?? "true"]),
@@ -33,6 +34,7 @@ import Vocabulary
         }
         let paused = try await cluster.ask("POST", "/v1/jobs/a:pause").document
         #expect(paused["status"]?["holds_up"] == ["b", "c"])
+        // The job b cannot be deleted while c comes after it.
         for (name, status) in [("b", 422), ("c", 200), ("b", 200)] {
             #expect(
                 try await cluster.ask("DELETE", "/v1/jobs/\(name)", headers: ["If-Match": "*"])

@@ -21,12 +21,15 @@ import Vocabulary
         try await TestCLI.with(store) { cli in
             let node = try await chain(at: cli)
             #expect(try await cli.get("jobs/sum/grid")["instants"] == [])
+            // Each list has the outcomes for one start of the chain: `load` fails; `sum` fails and
+            // `rescue` succeeds; `load` succeeds, and `sum` is then left running.
             for ends in [[RunState.failed], [.succeeded, .failed, .succeeded], [.succeeded]] {
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/load/runs")
                 for end in ends { try await node.finish(node.claimDue(), as: end) }
             }
             _ = try await node.claimDue()
             let grid = try await cli.get("jobs/mail/grid")
+            // The second row is that of `sum`.
             #expect(grid.column("states").dropFirst().first == ["not-run", "failed", "running"])
             for (index, instant) in (grid["instants"]?.allStrings ?? []).enumerated() {
                 let graph = try await cli.get("jobs/load/graph?at=\(instant)")
@@ -45,6 +48,7 @@ import Vocabulary
             let item = try await cli.get("attention")["items"]?.array?.first {
                 $0["kind"] == "failing"
             }
+            // The two are `sum` and `mail`; `rescue` would not have run after a success either.
             #expect(item?["not_run"] == 2 && item?["since"]?.instant != nil)
         }
     }

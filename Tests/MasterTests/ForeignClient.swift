@@ -52,5 +52,6 @@ struct ForeignClient {
 
 extension HTTPClientResponse {
     var json: Value { (try? JSON.parse(body)) ?? .string(String(decoding: body, as: UTF8.self)) }
+    /// The fields that the endpoint has accepted but ignored.
     var leftOut: String? { header("rota-left-out") }
 }

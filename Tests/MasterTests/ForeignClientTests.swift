@@ -4,6 +4,9 @@ import Membership
 import Testing
 import Vocabulary
 
+/// `leftOut` is the header `Rota-Left-Out`, which lists the ignored fields and parameters.
+///
+/// It has `tags` for a job without any, which Dkron would run on every node, and Rota runs on one.
 @Suite struct `A client of Dkron` {
     private func job(_ name: String, _ more: [String: Value] = [:]) -> Value {
         let plain: Value = [
@@ -94,6 +97,7 @@ import Vocabulary
             let found = try await client.get("/v1/jobs?" + query).array?.map { $0.text("name") }
             #expect(found?.joined(separator: " ") == names, "\(query)")
         }
+        // `good` has failed and then succeeded; by default the newest execution comes first.
         for (query, ends) in ["": [true, false], "?_order=ASC": [false, true], "?_end=1": [true]] {
             let found = try await client.get("/v1/jobs/good/executions" + query).array
             #expect(found?.map { $0["success"] == true } == ends, "\(query)")
@@ -106,6 +110,7 @@ import Vocabulary
 
     @Test func `restores a backup, and keeps names that Rota does not have`() async throws {
         let client = try await ForeignClient(.dkron)
+        // A child precedes its parent here. `No` is invalid because of its capital letter.
         let backup: Value = [
             job("größe", ["parent_job": "_private"]), job("No"), job("_private"), job("private"),
         ]
@@ -152,6 +157,7 @@ import Vocabulary
         await client.cli.done("job set a timeout=5s secrets.OWN=file:/etc/own")
         let edited = try await client.get("/v1/jobs/a")
         #expect(edited.text(at: "executor_config.url") == "http://li:xxxxx@a.example/")
+        // A job without the URL loses the stored password, but keeps the secret added above.
         try await client.post("/v1/jobs", job("a"))
         #expect(try await versions() == [])
         #expect(try await client.cli.get("jobs/a")["spec"]?["secrets"] == ["OWN": "file:/etc/own"])
@@ -207,6 +213,7 @@ import Vocabulary
         let client = try await ForeignClient(.xcron)
         let callback: Value = ["url": "http://a.example/"]
         let task: Value = ["type": 1, "format": "9999999999", "callback": callback]
+        // 1001 is xcron's code for an invalid `format`.
         #expect(try await client.post("/xcron/createTask", task).json["code"] == 1001)
         #expect(try await client.cli.get("jobs").column("name") == [])
         try await client.cli.cluster.end()
@@ -221,6 +228,7 @@ import Vocabulary
         #expect(answer.header("access-control-allow-origin") == "*")
         #expect(answer.header("cache-control") == "no-store")
         #expect(await client.cli.done("job list").output.contains("running"))
+        // `/0` reports the exit code 0, which ends the run.
         try await client.send("GET /_night/0")
         #expect(await !client.cli.done("job list").output.contains("running"))
         try await client.cli.cluster.end()

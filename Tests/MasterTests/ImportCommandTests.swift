@@ -14,6 +14,7 @@ import Vocabulary
         try [("b", "a"), ("orphan", "gone"), ("a", ""), ("c", ""), ("beyond", "b")].map {
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
         }.joined().write(toFile: path, atomically: false, encoding: .utf8)
+        // Each job has two changes in behaviour: `nodes`, as it has no tags, and `user`.
         let outcome = await cli.rota("job import dkron \(path) --accept nodes --accept user")
         #expect(outcome.code == .failed)
         #expect(
@@ -42,6 +43,7 @@ import Vocabulary
     @Test func `pauses a live job whose new request has a change`() async throws {
         let cli = try await TestCLI(at: MasterCluster())
         let folder = try TestFolder()
+        // The second import changes the URL without accepting the change `nodes`.
         for (host, accepted, count) in [("a", " --accept nodes", 0), ("b", "", 1)] {
             let job =
                 "- {name: a, executor: http, executor_config: {url: 'http://\(host).example'}}"

@@ -93,6 +93,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Of attempts, the last one decides. Of shards, an open one does, then a failed one.
         ([RunState.failed, .succeeded], false, "succeeded"), ([.failed, .open], false, "running"),
         ([.failed, .timedOut], false, "failed"), ([.killed], false, "killed"),
         ([.failed, .succeeded], true, "failed"), ([.open, .failed], true, "running"),
@@ -112,6 +113,7 @@ import Vocabulary
         let states = (1...10_000).map { $0 == 77 ? RunState.failed : .succeeded }
         facts.runs[at(5)] = runs(states, at: 5, areShards: true)
         let entry = try #require(entries(facts).first)
+        // An entry lists at most 10 runs.
         #expect(entry.runCount == 10_000 && entry.runs.count == 10)
         #expect(entry.run == RunID("5-77") && entry.runs.contains { $0.id == entry.run })
     }
@@ -169,6 +171,7 @@ import Vocabulary
                 delay: minutes * 60
             )
         }
+        // Newest first: the two late steps have the same cause, and the punctual one does not.
         #expect(entries(facts).map(\.continues) == [false, true, false])
         #expect(entries(facts).first?.reasonText?.contains("23m") == true)
     }
@@ -222,6 +225,7 @@ import Vocabulary
         #expect(
             JobHistory(facts, from: HistoryCursor(at(10)), limit: 50).unrecordedTimes == [at(10)]
         )
+        // Without newer runs, only age can prune, so the times of the last 4 seconds were missed.
         facts.newerRuns[at(10)] = 0
         #expect(entries(facts).map(line) == ["10 missed 4"])
     }
@@ -235,6 +239,7 @@ import Vocabulary
         (version.head.version, version.head.updated) = (1, at(0))
         version.plannedPauses = [pause.encoded, future.encoded]
         facts.versions = [version]
+        // Version 2 is an edit during the pause, which stores the pause as active.
         (version.head.version, version.head.updated) = (2, at(4))
         (version.pause, version.plannedPauses) = (pause.activated.encoded, nil)
         if isEditedMeanwhile { facts.versions.insert(version, at: 0) }
@@ -265,6 +270,7 @@ import Vocabulary
             found += page.entries.map(line)
             cursor = page.next.flatMap { HistoryCursor(text: $0.text) }
         }
+        // The run at second 4 splits the skipped times 2 to 8. Nobody has handled 9 and 10.
         let expected = [
             "10 waiting 2", "8 resume 0", "8 skipped 4", "4 succeeded 1", "3 skipped 2", "1 edit 0",
             "1 pause 0", "0 edit 0",

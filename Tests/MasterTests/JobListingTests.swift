@@ -10,6 +10,9 @@ import Vocabulary
 
 @Suite(.tags(.integration))
 struct `The list of jobs` {
+    /// Only `a` has run, on the node n9 of `TestRuns`, and only `c` is due within the hour.
+    ///
+    /// The wrong queries have four unknown names, and a cursor of another sort order.
     @Test func `is filtered, sorted, counted and cut by the master`() async throws {
         let cluster = try await MasterCluster()
         let job = try await cluster.makeJob(

@@ -29,6 +29,7 @@ import Vocabulary
         )
     }
 
+    /// A job that is due daily at 09:00 in Shanghai, which is 01:00 UTC.
     private func job(_ use: CalendarUse) -> Job {
         var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 9 * * *")
         spec.timeZone = "Asia/Shanghai"
@@ -114,6 +115,7 @@ import Vocabulary
     }
 
     @Test func `what a calendar said at the time counts, not what it says now`() throws {
+        // The calendar was created on 10 February, and has had no days since this edit.
         let edit = try at("2026-03-01T00:00:00Z")
         let calendars = [
             "c": DatedCalendar(

@@ -90,6 +90,7 @@ extension MasterCluster {
 @Suite struct `Small input that expands greatly` {
     @Test func `is refused in a crontab`() async throws {
         let cluster = try await MasterCluster()
+        // Every job gets a copy of the variables, so the jobs total 720 MB or 100 MB.
         for (variables, size, lines) in [(4, 60_000, 3_000), (1, 20_000, 5_000)] {
             let text =
                 (0..<variables).map { "V\($0)=\(letters(size))\n" }.joined()
@@ -108,6 +109,7 @@ extension MasterCluster {
     @Test func `is refused in a message to many, and nothing of it is stored`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.addChannel()
+        // Each of the 50 messages expands to almost 1 MB.
         let answer = try await cluster.message(repeats: 240, recipients: 50)
         #expect(answer.status == 422 && answer.document.text("detail").contains("exceed 4MB"))
         #expect(try await cluster.pages("/v1/messages?limit=1000", "id") == [[]])
@@ -116,6 +118,7 @@ extension MasterCluster {
 
     @Test func `is refused where a tenant's defaults go into every manifest`() async throws {
         let cluster = try await MasterCluster()
+        // About 60 KB of defaults in each of 1,000 jobs make about 60 MB.
         let nodes = (0..<1_000).map { letters(56) + "\($0)" }
         let defaults: Value = ["spec": ["defaults": ["where": ["nodes": .of(nodes)]]]]
         let set = try await cluster.ask("PUT", "/v1/tenants/default", defaults)
@@ -194,6 +197,7 @@ extension MasterCluster {
         let sent = try await cluster.message(repeats: 175, recipients: 3).document.column("id")
         let pages = try await cluster.pages("/v1/messages?limit=1000", "id")
         #expect(pages.map(\.count) == [2, 1] && Set(pages.joined()) == Set(sent))
+        // The filter excludes all three, but reading them still takes two pages.
         #expect(try await cluster.pages("/v1/messages?channel=other", "id") == [[], []])
         try await cluster.end()
     }

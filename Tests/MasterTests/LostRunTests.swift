@@ -14,11 +14,13 @@ import Vocabulary
         let cluster = try await MasterCluster()
         let job = try await cluster.ask("POST", "/v1/jobs", ["name": "a", "spec": spec]).document
         let runs = try await TestRuns(cluster)
+        // For comparison, an end that the node has reported is not unconfirmed.
         let reported = try #require(await runs.start(job).first)
         try await runs.finish([reported], as: .killed)
         let over = try await cluster.ask("GET", "/v1/runs/\(reported.run)").document
         #expect(over["unconfirmed"] == .null)
 
+        // The second run is still open when its node's session expires.
         let path = "/v1/runs/" + (try #require(await runs.start(job).first)).run.text
         let beat = try await cluster.store.renew(runs.session).beat
         try #require(await cluster.store.expire(runs.session, observed: beat))
@@ -26,6 +28,7 @@ import Vocabulary
         #expect(ordered["finished"] == .null)
         #expect(ordered["unconfirmed"]?["cause"] == .string(cause))
 
+        // A new session takes over, and closes the run as lost. `TestRuns` calls its node n9.
         let heir = try await TestRuns(cluster).session
         _ = try await cluster.store.takeOver(runs.session, by: heir, limit: 10)
         let closed = try await cluster.ask("GET", path).document

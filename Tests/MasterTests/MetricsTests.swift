@@ -130,6 +130,7 @@ struct `A scrape` {
         #expect(bad[success] == good[success])
         #expect(bad.keys.filter { $0.contains("outcome") } == ["last_outcome{load,outcome=failed}"])
         let (uid, now) = (record.key.job, SystemClock.wall)
+        // A new reader, as after a restart, finds the same last success in the store.
         let restarted = try await LastRuns(store: cluster.store).successes(of: [uid], at: now)
         #expect(restarted == [uid: end])
 
@@ -188,6 +189,7 @@ struct `A scrape` {
         for (tenant, name) in [("shop", "load"), ("shop", "mail"), ("bank", "load")] {
             try await cluster.makeJob(name, tenant: tenant)
         }
+        // Returns each job as "tenant,name".
         func names(_ query: String, _ token: String? = nil) async throws -> [String] {
             try await jobs(cluster, query, token: token).keys.filter { $0.hasPrefix("next") }
                 .map { String($0.drop { $0 != "=" }.dropFirst().dropLast()) }.sorted()

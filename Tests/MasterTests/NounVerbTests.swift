@@ -92,8 +92,11 @@ import Vocabulary
             #expect(recent.contains("✕ failed") && !recent.contains(late))
             let answer = await cli.done("incident ack hello --for 2h").output
             #expect(answer.contains("incident/\(late) of hello is acknowledged until"))
+            // `populated` has opened a second incident of `hello`, and each of the two gets a
+            // silence.
             let silences = await cli.done("silence list --filter of:hello -o name").output
             #expect(silences.split(separator: "\n").count == 2)
+            // The sign of a silenced incident is a dash instead of a cross.
             #expect(await cli.done("incident list").output.contains("– failed"))
         }
     }
@@ -173,6 +176,7 @@ import Vocabulary
             #expect(added.output.contains("(America/New_York)"))
             await cli.done("job add b --schedule 'CRON_TZ=Asia/Shanghai 0 3 * * *' --shell true")
             await cli.done("job add c --shell true")
+            // Toronto's clocks agree with New York's, so a reader there is not shown the zone.
             for line in ["job list", "job show a", "next", "status"] {
                 try await requireEventually {
                     await cli.done(line).output.contains("02:30 every day (America/New_York)")

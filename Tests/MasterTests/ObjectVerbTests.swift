@@ -33,6 +33,7 @@ import Vocabulary
                 #expect(page.hasPrefix(kind) && page.contains("first"), "\(page)")
                 cli.state.withLock { $0.edit = { $0.replacing("first", with: "second") } }
                 let edited = await cli.done("\(kind) edit a -o json").document
+                // `addSamples` wrote versions 1 and 2.
                 #expect(edited["spec"]?[field] == "second" && edited["version"] == 3, "\(kind)")
                 await cli.done("\(kind) set a 'b/*' \(field)=third")
                 #expect(await spec(kind, "b/2", cli)?[field] == "third")
@@ -42,6 +43,7 @@ import Vocabulary
                 #expect(await spec(kind, "a", cli)?[field] == nil)
                 let some = await cli.done("\(kind) list --filter name:b/ -n 1 -o name")
                 #expect(some.output == "\(kind)/b/1\n")
+                // Deleting needs a confirmation, which is not given.
                 #expect(await cli.rota("\(kind) rm 'b/*'").code == .refused)
                 await cli.done("\(kind) rm 'b/*' --yes")
                 #expect(await cli.done("\(kind) list -o name").output == "\(kind)/a\n")
@@ -91,7 +93,8 @@ import Vocabulary
                 let outcome = await cli.done("channel \(line) -o json")
                 #expect(!(outcome.output + outcome.errors).contains("hush"))
             }
-            // Only a sealed value that is still the same needs no question.
+            // Adding the channel again needs no confirmation only if its encrypted values are
+            // unchanged, so its success shows that they were kept.
             await cli.done(adding)
             #expect(await cli.rota("channel set ops url=https://other.example/x").code == .failed)
             await cli.done(adding)

@@ -14,6 +14,7 @@ struct `Pauses through a master` {
         let cluster = try await MasterCluster()
         try await cluster.makeJob("pay")
         let (wrong, moving): (Value, Value) = (["reason": "wrong amounts"], ["reason": "moving"])
+        // Repeating a pause adds nothing, and neither does repeating a resume below.
         for pause in [wrong, moving, moving] {
             #expect(try await cluster.ask("POST", "/v1/jobs/pay:pause", pause).status == 200)
         }
@@ -38,6 +39,7 @@ struct `Pauses through a master` {
         let stopped: Value = ["reason": "wrong amounts"]
         #expect(try await cluster.ask("POST", "/v1/apply", manifest(stopped)).status == 200)
         #expect(try await paused("pay", cluster)?["reason"] == "wrong amounts")
+        // A job that is already paused keeps its pause, even if the manifest has another reason.
         for same in [nil, stopped, ["reason": "another"]] {
             let answer = try await cluster.ask("POST", "/v1/apply", manifest(same))
             #expect(answer.document["summary"] == ["unchanged": 1])

@@ -25,7 +25,7 @@ struct `Starts that wait` {
         #expect(item["job"] == "a" && item["cause"] == "manual" && item["state"] == "waiting")
         #expect(item["cause_detail"]?.string?.isEmpty == false)
         #expect(item["waits"] == "for an eligible node: no nodes are known")
-        // There is room for one at a time, but none is under way.
+        // Job a runs one at a time, but none is running, so its last start also waits for a node.
         let rest = try await cluster.ask("GET", "/v1/triggers?job=a").document["items"]?.array
         #expect(rest?.last?["waits"] == item["waits"])
         #expect(try await listed() == ids)
@@ -64,6 +64,7 @@ struct `Starts that wait` {
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
             await cli.done("job cancel billed")
 
+            // Cancel all other starts, so that only `holder` is claimed and fills the pool.
             await cli.done("job cancel pooled")
             await cli.done("job set holder pool=narrow")
             await cli.done("job cancel far yearly")
@@ -76,6 +77,7 @@ struct `Starts that wait` {
             let why = await cli.done("why pooled --at \(start.items("items")[0].text("instant"))")
             #expect(why.output.contains("for a free slot in the pool narrow"))
 
+            // The open run of `holder` also uses up a quota of one run.
             await cli.done("job add plain --shell true")
             await cli.done("tenant set default running=1")
             await cli.done("job run plain")

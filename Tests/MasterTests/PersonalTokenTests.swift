@@ -49,6 +49,7 @@ struct `A personal token` {
         _ = try await Browser(cluster, as: ["name": "ada", "role": "editor"], in: "shop")
         let (login, ada) = (try await Login(cluster), Browser(cluster))
         #expect(try await ada.send("GET", login.page).text.contains("current-password"))
+        // This browser is not signed in yet, so its approval must have no effect.
         _ = try await login.approve(in: ada)
         let signedIn = try await ada.submit(
             login.page,
@@ -65,6 +66,7 @@ struct `A personal token` {
         ada.headers["Sec-Fetch-Site"] = "same-origin"
         #expect(try await login.check().document["token"] == .null)
 
+        // A code works once, and another login's secret cannot fetch the token.
         #expect(try await [login.approve(in: ada), login.approve(in: other)] == [200, 401])
         #expect(try await login.check(secret: Login(cluster).begun["secret"]).status == 401)
         let token = try await login.check().document.text("token")
@@ -102,6 +104,7 @@ struct `A personal token` {
             try #require(me["expires"]?.instant) <= cluster.master.context.clock.now
                 + .seconds(12 * 3_600)
         )
+        // Each sign-in updates the token's rights; the role of `ops` is not limited to an app.
         try await provider.signIn(Browser(cluster), ["groups": ["dev", "ops"]])
         #expect(try await cluster.ask("GET", "/v1/whoami", token: token).document["app"] == .null)
         try await provider.signIn(Browser(cluster), ["groups": []])
@@ -141,7 +144,8 @@ struct `A personal token` {
         )
         #expect(refusal.document["code"] == "personal-token-in-browser")
 
-        // The provider lowers the role, so no command of Rota has had the chance to revoke this.
+        // The group `ops` lowers the user to operator at the provider. That does not revoke the
+        // service token, which stays an admin until `--revoke-tokens`.
         let made = try await cluster.ask(
             "POST",
             "/v1/tokens?tenant=shop",
@@ -188,6 +192,7 @@ struct `A personal token` {
                 "sessions": .array(login.items("sessions").map { $0.with(["created": past]) })
             ])
         }
+        // The session is now too old to approve a login.
         _ = try await waiting.approve(in: ada)
         #expect(try await waiting.check().document["token"] == .null)
         try await cluster.end()
@@ -211,6 +216,7 @@ struct `A personal token` {
         ] {
             #expect(try await cluster.send(method, path, body, token: limited).status == 403)
         }
+        // Signing a token out also ends the tokens that were derived from it.
         let leaked = try await derive([:], from: token).document.text("token")
         let kept = try await derive([:], from: leaked).document.text("token")
         #expect(try await cluster.send("DELETE", "/v1/sessions", token: leaked).status == 204)
@@ -248,6 +254,7 @@ struct `A personal token` {
         #expect(
             try await [role(of: first, cluster), role(of: second, cluster)] == ["401", "reader"]
         )
+        // The admin of `shop` saw the user's link, and must not gain access to `bank` through it.
         let joined = try await cluster.ask("PATCH", "/v1/users/ada?tenant=bank", ["role": "admin"])
         #expect(joined.document.texts("ended").contains("tokens"))
         #expect(try await role(of: second, cluster) == "401")
@@ -301,6 +308,7 @@ struct `A personal token` {
                 ]
             )
 
+            // The user had no role left in `shop`, so the removal above revoked only those tokens.
             await cli.done("user set lead --tenant shop --role admin")
             let again = try await create("again", with: lead)
             await cli.done("user set lead --tenant shop --role editor --revoke-tokens")

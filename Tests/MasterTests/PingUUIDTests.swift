@@ -91,6 +91,7 @@ import Vocabulary
 
     @Test func `is the only address of a job that has one`() async throws {
         let cluster = try await MasterCluster(compat: [.ping])
+        // Without a uuid, a job is pinged by its uid, which every reader can see.
         let job = try await cluster.makeJob("beat", ["ping": [:]])
         #expect(job.text(at: "status.warnings.0")?.contains("every reader can ping") == true)
         #expect(try await cluster.send("GET", "/ping/\(job.text("uid"))/log").status == 200)

@@ -40,6 +40,7 @@ import Vocabulary
 
     @Test func `is imported or added as a container`() async throws {
         let cli = try await cli(importing: "--container")
+        // The import resolves `$$`, which is how Kubernetes escapes a dollar sign.
         let expected: Value = ["image": "alpine", "argv": ["$1"], "pull": "always"]
         await cli.done("job add b --image alpine --pull always --argv $1")
         #expect(
@@ -55,6 +56,7 @@ import Vocabulary
         let spec: Value = ["containers": [["name": "a", "image": "alpine", "args": ["$$1"]]]]
         let expected: Value = ["cluster": "prod", "labels": ["app": "a"], "spec": spec]
         #expect(try await cli.get("jobs/a")["spec"]?["pod"] == expected)
+        // Each edit is refused with a message that contains these words.
         for (edit, words) in [
             "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
@@ -81,7 +83,7 @@ import Vocabulary
         try await cli.cluster.end()
     }
 
-    /// `seconds` is how long ago the first kill was ordered.
+    /// `seconds` is how long ago the first kill was ordered; a second one counts after 30 s.
     @Test(arguments: [(0, RunState.open), (31, .lost)])
     func `gives such a Pod up at a second kill`(seconds: Int, state: RunState) async throws {
         let cli = try await cli(importing: "--cluster prod")
@@ -97,7 +99,7 @@ import Vocabulary
         try await cli.cluster.end()
     }
 
-    /// `seconds` is how long the Pod has been unwatched, and `count` the number of incidents.
+    /// `seconds` is how long the Pod has been unwatched; an incident is raised after 60 s.
     @Test(arguments: [(5, 0), (61, 1)])
     func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
         let cli = try await cli(importing: "--cluster prod")

@@ -63,6 +63,7 @@ import Vocabulary
             )
             try await cli.makeRuns(1, of: "etl", ending: .failed)
             #expect(await !kinds(cli).contains("failed etl"))
+            // Cancelling the waiting retry makes the failure final.
             await cli.done("job cancel etl")
             #expect(await kinds(cli) == ["failed etl"])
         }
@@ -75,6 +76,7 @@ import Vocabulary
                 try await cli.openIncident(.failed, of: name, since: Instant(unixSeconds: 1_000))
             }
             try await cli.makeRuns(1, of: "mended", ending: .succeeded)
+            // A killed run is no recovery.
             try await cli.makeRuns(1, of: "still", ending: .killed)
             await cli.done("job rm deleted --yes")
             #expect(await kinds(cli) == ["failed still"])
@@ -103,7 +105,8 @@ import Vocabulary
             )
             #expect(await cli.done("incident list --filter kind:late").output.contains("etl"))
 
-            // The row begins with the id of the incident.
+            // The row begins with the 14-character id of the `failed` incident. Once that is
+            // acknowledged, the job is listed under the next problem, `too-long`.
             await cli.done("incident ack \(try #require(rows.first).prefix(14))")
             #expect(await cli.done("status").output.contains(/! etl .*\(also late, failed\)/))
         }
@@ -218,6 +221,7 @@ import Vocabulary
                 try await cli.cluster.openMember("n1"), try await cli.cluster.openMember("n2"),
             ]
             for node in nodes { await node.join() }
+            // One lost session is that node's problem; when both are lost, the store is blamed.
             for (node, listed) in zip(nodes, ["session-lost n1", "store-trouble store"]) {
                 await node.gossip.setFlags(.sessionLost)
                 try await requireEventually { await kinds(cli) == [listed] }
@@ -262,6 +266,7 @@ import Vocabulary
             await cli.done("policy set ops when=failed,lost,not-started")
             await cli.done("policy add team channel=ops when=failed,node-down")
             #expect(await cli.rota("doctor").output.contains("no policy alerts on store problems"))
+            // The warning ends with a command that updates the policy; run it without its newline.
             let offer = try #require(
                 await cli.done("policy list").errors.split(separator: "  rota ").last
             )
@@ -310,6 +315,7 @@ import Vocabulary
             )
             alert.alert = Message.Alert(lenient: ["incident": "i", "kind": "failed"])
             try await Ledger(cli.cluster.store).post(MessageKeys.writes(adding: alert, keep: nil))
+            // Only the receipt of an unanswered call leaves an entry in the inbox.
             for (status, ids) in [("completed", []), ("no-answer", [alert.id])] {
                 try await log.record(receipt: status, of: alert.id, at: .epoch)
                 let inbox = try await cli.cluster.store.ledger(under: MessageKeys.inbox)

@@ -176,8 +176,10 @@ extension MasterCluster {
             func states() async -> [Value] {
                 await cli.done("backfill show \(id) -o json").document.column("state")
             }
+            // `load` failed on the first day; on the second, `extract` succeeded and `load` is due.
             #expect(await states() == ["failed", "running", "waiting"])
             #expect(await cli.done("backfill list").output.contains("0 of 3 succeeded, 1 failed"))
+            // Cancelling needs --yes. The second day, which has begun, then runs to its end.
             #expect(await cli.rota("backfill cancel \(id)").code == .refused)
             await cli.done("backfill cancel \(id) --yes")
             try await chain.runNext(.succeeded, .succeeded)
@@ -288,6 +290,7 @@ extension MasterCluster {
             let backfill = await cli.done(line).document
             #expect(backfill["paused_followers"] == ["report"])
             let id = backfill.text("id")
+            // `extract` and `load` succeed on each of the two days.
             try await chain.runNext(.succeeded, .succeeded, .succeeded, .succeeded)
             let cut = await cli.done("backfill show \(id) -o json").document
             #expect(
@@ -319,11 +322,13 @@ extension MasterCluster {
             let start = before[1].replacing("T02", with: "T01")
             #expect(await cli.rota("job pause extract --from \(start)").code == .usage)
             #expect(await cli.rota("job pause extract --from 2020-01-01 --for 1h").code == .usage)
+            // The pause begins an hour before the second start, and so also covers the third.
             await cli.done("job pause extract --from \(start) --for 26h --reason disks")
             #expect(await next().prefix(2) == [before[0], before[3]])
             let page = await cli.done("job show extract").output
             #expect(page.contains("planned") && !page.contains("paused"))
             #expect(await cli.done("export job").errors.contains("planned pauses"))
+            // Without --planned, resuming leaves a pause that has not begun.
             await cli.done("job resume extract")
             #expect(await next() != before)
             await cli.done("job resume extract --planned")

@@ -47,6 +47,7 @@ extension ChainCLI {
             await chain.cli.done("job set sync keep.runs=1")
             _ = try await chain.cli.cluster.store.prune(StoreRetention())
             await chain.cli.done("job set sync keep.runs=50")
+            // The backfill gives a verdict for each of the three days, but starts none of them.
             #expect(await chain.cli.done(line).document.column("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
@@ -86,7 +87,8 @@ extension ChainCLI {
     func `runs no day again after edits of the jitter`(_ edits: Int) async throws {
         try await ChainCLI.with { chain in
             try await chain.backfillSync("jitter=30m")
-            // With its schedule, so many edits would be refused just after six o'clock.
+            // Many jitter edits are refused while a run may be waiting out its delay. This schedule
+            // keeps the three days, but has no time near the present.
             await chain.cli.done("job set sync 'schedule=0 0 6 1-3 1 ? 2020,2199'")
             for edit in 1...edits { await chain.cli.done("job set sync jitter=\(edit + 40)m") }
             #expect(await chain.cli.done(line).document.column("verdict").count == 3)
@@ -94,7 +96,7 @@ extension ChainCLI {
         }
     }
 
-    /// Nodes take that jitter off again, to find the day of a precondition.
+    /// The job was created without jitter, which nodes rely on to find the day of a precondition.
     @Test(arguments: TestStore.all)
     func `gives days before the job the jitter that it was made with`(
         _ store: TestStore
@@ -144,8 +146,9 @@ extension ChainCLI {
             let cli = chain.cli
             await cli.done("job set extract serial=true")
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            // On each of the two days, `extract` succeeds and `load` fails.
             let runs = try await chain.runNext(.succeeded, .failed, .succeeded, .failed)
-            // A backup has the runs, and no steps.
+            // Removing the chain's steps imitates a restore, since a backup has only the runs.
             let steps = try await cli.cluster.store.ledger(under: "local/flow/")
             try await cli.cluster.store.post(steps.map { .remove($0.key) })
             let old = runs[1]
@@ -169,6 +172,7 @@ extension ChainCLI {
             await cli.done("job set extract serial=true")
             await cli.done("job pause report")
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            // `extract` and `load` run for both days; `report` is paused.
             let runs = try await chain.runNext(.succeeded, .succeeded, .succeeded, .succeeded)
             #expect(await cli.rota("job resume report --continue").code == .conflict)
             try await chain.runNext(.succeeded)

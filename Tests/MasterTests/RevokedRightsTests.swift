@@ -24,6 +24,7 @@ struct `Rights at a master` {
             let user: Value = ["name": .string("of-\(tenant)")]
             _ = try await cluster.ask("POST", "/v1/users?tenant=\(tenant)", user)
         }
+        // Without this header, a cluster admin's request covers all tenants despite `tenant=`.
         let only = ["Rota-Only-Tenant": "1"]
         for path in ["/v1/tokens?tenant=bank", "/v1/users?tenant=bank"] {
             let named = try await cluster.ask("GET", path, headers: only).document
@@ -68,6 +69,7 @@ struct `Rights at a master` {
         }
         let browser = Browser(cluster)
         #expect(try await browser.send("POST", "/v1/sessions", ["code": link()]).status == 201)
+        // This link is still unused when the promotion ends ada's link and sessions.
         let kept = try await link()
         let user = try await cluster.ask("PATCH", "/v1/users/ada", ["cluster_role": "admin"])
             .document
@@ -76,6 +78,7 @@ struct `Rights at a master` {
         #expect(
             try await Browser(cluster).send("POST", "/v1/sessions", ["code": kept]).status == 401
         )
+        // The response to the promotion has a new link, which works.
         let own = try await Browser(cluster).send("POST", "/v1/sessions", ["code": code(user)])
         #expect(own.document["cluster_role"] == "admin")
         try await cluster.end()
@@ -101,6 +104,7 @@ struct `Rights at a master` {
         let first = try await ada.send("POST", "/v1/tokens", ["name": "ci", "role": "admin"])
             .document
         let second = try await token(cluster, ["name": "deploy"], by: first.text("token"))
+        // A token that is merely called ada is not the user, so the token that it makes survives.
         let namesake = try await token(cluster, ["name": "ada", "role": "admin"])
         let other = try await token(cluster, ["name": "other"], by: namesake.text("token"))
         let answer = try await cluster.ask("DELETE", "/v1/users/ada?revoke_tokens=\(isRevoking)")
@@ -173,6 +177,7 @@ struct `A new tenant` {
             )
             #expect(next.status == 201 && next.header(Self.header) == nil)
         }
+        // A dry run reports the new tenant, but does not create it.
         let trial = try await cluster.send(
             "POST",
             "/v1/jobs?tenant=x&dry_run=1",
@@ -202,6 +207,8 @@ struct `A new tenant` {
         let token = try await cluster.token(tenant: "shop", role: .admin)
         let now = try await cluster.makeJob("new", tenant: "shop").text("rev")
         let events = try await cluster.store.eventHead()
+        // `since` is a revision of the job list, and after `~` a position in the run events.
+        // Positions from before the removal are gone (410), and so is the old job (404).
         let statuses = [
             "events?since=\(start)": 410, "jobs?watch=1&since=\(start)": 410,
             "events?topics=runs&since=\(now)~\(past.epoch).\(past.commit)": 410,

@@ -31,6 +31,7 @@ import Vocabulary
             Route("POST", "/x", .role(.reader), takes: [.dryRun], body: ["reason"]) {
                 .text("\($0.isDryRun)")
             },
+            // This body may have no field, and "no" is the reason for refusing `environment`.
             Route("PUT", "/x", .role(.reader), body: .only([], not: ["environment": "no"])) { _ in
                 .text("done")
             },
@@ -82,6 +83,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // A body that is not a JSON object gets 400, and a field that is not allowed gets 422.
             ("POST", #"{"reason":"x"}"#, 200), ("POST", "", 200), ("POST", "not json", 400),
             ("POST", #"{"reson":"x"}"#, 422), ("POST", "[]", 400), ("PUT", "{}", 200),
             ("PUT", #"{"environment":{}}"#, 422), ("PUT", #"{"other":1}"#, 422),

@@ -12,10 +12,12 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
                 try await cli.save("job", name, plain)
             }
+            // This run of another tenant's job with the same name must not be listed.
             _ = try await TestRuns(cli.cluster).start(cli.cluster.makeJob("etl/0", tenant: "shop"))
             let wanted =
                 try await cli.makeRuns(3, of: "etl/0", ending: .succeeded)
                 + cli.makeRuns(2, of: "etl/1", ending: .failed)
+            // The search has to get past 600 newer runs that do not match.
             for _ in 0..<3 { try await cli.makeRuns(200, of: "other", ending: .succeeded) }
             var found: [Value] = []
             var cursor: String? = ""
@@ -163,6 +165,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                 let diff = try await cli.get("runs/\(run.text("id"))/diff")
                 others[run.text("shard")] = diff["other"]?["shard"]?.string
             }
+            // The third shard has no counterpart, so it is compared with either of the two.
             #expect(others["1/3"] == "1/2" && others["2/3"] == "2/2" && others["3/3"] != nil)
         }
     }
@@ -218,6 +221,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let stats = await cli.done("job stats a --days 90 -o json").document
             let days = stats.column("day", of: "days").compactMap(\.string)
             #expect(Set(days).count == 90 && days == days.sorted())
+            // The pause and the resume made versions 2 and 3, which are left out.
             #expect(stats.column("version", of: "edits") == [4])
             #expect(stats["usual_ms"]?.integer != nil && stats["trend"] == .null)
             let page = await cli.done("job stats a --days 5").output

@@ -52,6 +52,8 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
     }
 
     @Test func `show no trend for few runs, a small change, an outlier or a reverted change`() {
+        // A trend needs five runs on each side, a change of at least 20% and 500 ms, and the last
+        // three runs nearer to the new duration than to the old one.
         #expect(trend([]) == "none")
         #expect(trend([(15, 10_000), (4, 20_000)], editedOn: [15]) == "none")
         #expect(trend([(15, 10_000), (15, 11_000)], editedOn: [15]) == "none")
@@ -104,6 +106,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
 
     @Test(
         arguments: [
+            // A change is notable if one duration is at least twice the other and 10 s longer.
             (10, 9_000, nil), (60_000, 119_000, nil), (60_000, 120_000, "2m"), (30_000, 40, "40ms"),
         ] as [(Int64, Int64, String?)]
     )
@@ -161,6 +164,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
             Encoded(LogLineView { $0.text = String(repeating: "x", count: PageLimits.bytes / 4) })
         ]
         for number in 0..<5 { tally.add(run(.failed, on: number), lines) }
+        // A page is full at half of `PageLimits.bytes`, and each run's hits take a quarter.
         #expect(tally.searched == 2)
     }
 }

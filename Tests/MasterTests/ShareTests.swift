@@ -93,6 +93,7 @@ struct `A master's per-caller limits` {
         var master = try await SmallMaster()
         let key = try await master.cluster.token(tenant: "bank", role: .reader)
         for address in 0..<20 { master.useUpShare(of: .anonymous(address: "\(address)")) }
+        // All callers without a token together have the share of one tenant.
         #expect(master.held.count == 8)
         #expect(await master.status("/sign-in") == 429)
         let paths = [

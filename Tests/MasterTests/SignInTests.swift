@@ -35,6 +35,7 @@ struct `Signing in` {
                 ["name": "Admin", "password": .string(Browser.password)]
             ).status == 201
         )
+        // The store has only hashes: "horse" is in the password, and "admin~" starts each secret.
         let stored = String(
             decoding: try await cluster.store.ledger(under: "").flatMap(\.value),
             as: UTF8.self
@@ -108,8 +109,10 @@ struct `Signing in` {
                 ).status == status
             )
         }
+        // Changing the password ends all sessions but the one that changed it.
         #expect(try await statuses() == [401, 200])
         _ = try await cluster.ask("DELETE", "/v1/users/ada")
+        // A new user with the same name must not inherit the sessions.
         _ = try await cluster.ask("POST", "/v1/users", ["name": "ada"])
         #expect(try await statuses() == [401, 401])
         try await cluster.end()
@@ -149,6 +152,7 @@ struct `Signing in` {
         )
         _ = try await cluster.ask("POST", "/v1/users?tenant=bank", ["name": "bob"])
         #expect(try await ada.send("POST", "/v1/users/bob:link?tenant=shop").status == 404)
+        // Now bob is in both tenants, so taking over his account would give ada access to bank.
         _ = try await cluster.ask("PATCH", "/v1/users/bob?tenant=shop", ["role": "reader"])
         let attempts: [(String, String, Value?)] = [
             ("POST", "users/bob:link", nil), ("DELETE", "users/bob", nil),

@@ -7,6 +7,7 @@ import Vocabulary
 
 @testable import Master
 
+/// The cluster makes the group `ops` operators of `shop`, and the group `it` cluster admins.
 @Suite(.tags(.integration))
 struct `Single sign-on` {
     private let provider: FakeProvider
@@ -63,6 +64,7 @@ struct `Single sign-on` {
             #expect(caller["roles"] == ["shop": "operator"])
         }
         #expect(try await users(cluster).column("name") == ["ada"])
+        // A sign-in without groups is refused, and also removes the roles of the account.
         let last = try await provider.signIn(Browser(cluster), ["preferred_username": "king"])
         #expect(last.status == 403)
         #expect(try await whoami(first)["roles"] == [:])
@@ -173,6 +175,7 @@ struct `Single sign-on` {
         let cluster = try await provider.cluster()
         _ = try await browser(cluster, ["preferred_username": "ada", "groups": ["it", "ops"]])
         _ = try await browser(cluster, ["preferred_username": "ada", "groups": ["ops"]])
+        // The cluster role is granted and then removed, which makes two lines.
         for (tenant, count) in [("shop", 0), ("*", 2)] {
             let entries = try await cluster.ask("GET", "/v1/audit?tenant=\(tenant)").document
             let lines: [String] = entries.items("items").flatMap { $0.texts("diff") }
@@ -183,8 +186,9 @@ struct `Single sign-on` {
 
     @Test func `keeps the roles of somebody whose groups it has not learnt`() async throws {
         let cluster = try await provider.cluster()
-        provider.change { $0.userInfo = nil }
+        provider.change { $0.userInfo = nil }  // The UserInfo endpoint now fails.
         let ada = try await browser(cluster, ["groups": ["ops"], "email": "ada@example.org"])
+        // With `_claim_names`, a provider says that the groups do not fit in the token.
         let page = try await provider.signIn(Browser(cluster), ["_claim_names": ["groups": "src1"]])
         #expect(page.status == 403 && page.text.contains("too many groups"))
         #expect(page.text.contains("oidc-groups-claim = roles"))

@@ -51,12 +51,13 @@ extension TestCLI {
     }
 
     private func populate() async throws {
-        // Each is made as its help says that one is made.
+        // Create one object of each kind with the first example of its `add` or `set` command.
         for kind in ManifestKind.allCases {
             let making = ["add", "set"].compactMap {
                 RotaTable.table.command(at: [kind.rawValue, $0])
             }
             let line = try #require(making.first?.examples.first?.line, "\(kind)")
+            // This input replaces any redirection from a file, which is cut from the example.
             state.withLock { $0.input = Array("a value".utf8) }
             await done(String(line.trimmingPrefix("rota ").prefix { $0 != "<" }))
         }

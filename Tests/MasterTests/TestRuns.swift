@@ -14,7 +14,7 @@ struct TestRuns {
     let cluster: MasterCluster
     let session: SessionID
 
-    /// `boot`: The node's boot id; unless it is this machine's, the open runs count as lost.
+    /// Opens the session; unless `boot` is this machine's boot id, its open runs count as lost.
     init(_ cluster: MasterCluster, boot: String = "b") async throws {
         self.cluster = cluster
         let node = NodeIdentity(name: NodeName("n9"), bootID: boot, processID: 1, address: "")

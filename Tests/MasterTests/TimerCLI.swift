@@ -23,7 +23,7 @@ struct TimerCLI {
         }
     }
 
-    /// Claims all that is due, and ends it as `state`.
+    /// Claims the timers that are due, and ends their runs as `state`; `nil` leaves them open.
     @discardableResult
     func runDue(
         as state: RunState?,

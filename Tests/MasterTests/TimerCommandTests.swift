@@ -19,11 +19,13 @@ import Vocabulary
             let cluster = timers.cluster
             #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
             #expect(try await cluster.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
+            // A cancel that arrives before its timer is remembered, so the later PUT has no effect.
             #expect(try await cluster.ask("DELETE", path + "/b").document["result"] == "cancelled")
             #expect(
                 try await cluster.ask("PUT", path + "/b", ["in": "0s"]).document["state"]
                     == "cancelled"
             )
+            // This claims `a` and leaves its run open.
             let run = try await timers.runDue(as: nil).map(\.run.text)
             let late = try await cluster.ask("DELETE", path + "/a")
             #expect(late.status == 409 && [late.document.text("run")] == run)
@@ -192,6 +194,7 @@ import Vocabulary
                 try await timers.cluster.ask("PUT", path + "/b", ["in": "1h"]).document["code"]
                     == "too-many-timers"
             )
+            // A cancel of an unknown key is stored too, so it needs room in the quota.
             #expect(
                 try await timers.cluster.ask("DELETE", path + "/b").document["code"]
                     == "too-many-timers"
@@ -263,6 +266,7 @@ import Vocabulary
         }
     }
 
+    /// The pause lasts from 1 h to 3 h from now.
     @Test(arguments: [("30m", false), ("2h", true), ("4h", false)])
     func `say that a planned pause will hold one`(delay: String, isHeld: Bool) async throws {
         try await TimerCLI.with { timers async throws in
@@ -339,6 +343,9 @@ import Vocabulary
         }
     }
 
+    /// Each row is merged into a shell job with timers, where `.null` removes a field.
+    ///
+    /// The last two jobs have no timers: one uses `{{timer}}`, and one follows a job with timers.
     @Test(
         arguments: [
             ["shards": 2], ["after": "order"], ["overlap": "queue"], ["start_deadline": "5s"],

@@ -54,6 +54,7 @@ import Vocabulary
             try await requireEventually { timers.cluster.master.context.gossip.members.count == 2 }
             await timers.cli.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.cli.done("timer set order \(key) --in 0s") }
+            // Timers get one of the two slots, so one is claimed and left running, and one waits.
             let running = try await timers.runDue(as: nil).map(\.cause.timer?.text)
             let verdict = await timers.cli.done("why order --timer \(running == ["a"] ? "b" : "a")")
             #expect(verdict.output.contains("only 1 of the slots in the tenant's quota running=2"))
@@ -89,6 +90,9 @@ import Vocabulary
         }
     }
 
+    /// Each case is an edit, and a part of its error message, or `nil` if it is accepted.
+    ///
+    /// The waiting timer has a payload and the parameter `n=x`.
     @Test(
         arguments: [
             (["parameters": ["n": ["type": "text"], "day": ["type": "text"]]], "parameter day"),
@@ -131,6 +135,7 @@ import Vocabulary
     @Test func `are not listed as expired once their job no longer accepts timers`() async throws {
         try await TimerCLI.with { timers async throws in
             await timers.cli.done("timer set order a --in 0s")
+            // A negative deadline makes the due timer expire.
             try await timers.runDue(as: nil, within: .seconds(-1))
             #expect(await timers.cli.rota("status").output.contains("expired"))
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]

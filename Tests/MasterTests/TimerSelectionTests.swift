@@ -39,6 +39,7 @@ import Vocabulary
                 await cli.done("timer list order -o name \(filters)").output.split(separator: "\n")
                     .map(String.init).sorted()
             }
+            // A run without an exit status fails with the fixture's reason, "shop is down".
             let failures: [([String], Vocabulary.ExitStatus?)] = [
                 (["eu-1", "eu-2", "us-1"], .httpStatus(429)), (["eu-3"], .code(42)),
                 (["us-2"], nil),
@@ -55,6 +56,7 @@ import Vocabulary
                 #expect(why.contains(line))
             }
             #expect(await cli.done("timer list order").output.contains("HTTP 429"))
+            // `--reason` matches words of a reason in any case, or with `=` the whole reason.
             let cases = [
                 "--reason http": ["eu-1", "eu-2", "us-1"], "--reason =exit": [],
                 "--reason 42": ["eu-3"],
@@ -69,9 +71,11 @@ import Vocabulary
             #expect(await keys("--state waiting") == ["eu-1", "eu-2"])
             let unconfirmed = await cli.rota("timer cancel order --prefix eu")
             #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
+            // `--since` alone would select all future timers, so it is refused.
             #expect(await cli.rota("timer cancel order --since 1h --yes").code == .usage)
             #expect(await cli.done("timer list order --until now -n 1").errors.contains("More"))
             #expect(await cli.rota("timer cancel order --prefix= --yes").code == .usage)
+            // `eu-1` is waiting since its retry, so this conditional cancellation does nothing.
             _ = try await timers.batch([["key": "eu-1", "op": "cancel", "if_state": "failed"]])
             #expect(await keys("--state cancelled") == [])
             await cli.done("timer cancel order --prefix us --yes")
@@ -84,6 +88,7 @@ import Vocabulary
             let (cli, store) = (timers.cli, timers.cluster.store)
             await cli.done("timer set order plain --in 0s")
             let job = try #require(try await timers.runDue(as: .failed).first).key.job
+            // A timer that is overdue when it is restored may have run after the backup was made.
             let saved = TimerRecord(
                 TimerID(TimerKey("old"), of: job),
                 TimerPlan(due: .epoch),
@@ -94,6 +99,7 @@ import Vocabulary
                 let refused = await cli.rota("timer retry order \(selection)")
                 #expect(refused.code == .refused && refused.errors.contains("before a restore"))
             }
+            // The first command has retried `plain`, and refused only `old`.
             #expect(try await timers.runDue(as: .succeeded).map(\.cause.timer?.text) == ["plain"])
             await cli.done("timer retry order --reason restore --yes")
             #expect(try await timers.runDue(as: .succeeded).map(\.cause.timer?.text) == ["old"])
@@ -103,6 +109,7 @@ import Vocabulary
     @Test func `keep their payload when they are moved, started or run again`() async throws {
         try await TimerCLI.with { timers async throws in
             let cli = timers.cli
+            // The trailing zero would be lost if the payload were parsed and written again.
             await cli.done("timer set order a --in 0s --payload [1.50]")
             await cli.done("timer move order a --in 1h")
             #expect(try await timers.runDue(as: .succeeded).isEmpty)

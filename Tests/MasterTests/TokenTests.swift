@@ -58,6 +58,7 @@ struct `Tokens` {
     @Test func `are found by an id prefix that is long enough and unambiguous`() throws {
         let tokens = [record("5f0c0f1e9a3b7d42"), record("5f0c0f99"), record("aaaaaaaa")]
         #expect(try TokenCommands.find("5F0C0F1", among: tokens).key == tokens[0].key)
+        // Two ids are below the minimum of six characters, one is ambiguous, and one is unknown.
         for id in ["", "aaaaa", "5f0c0f", "bbbbbbbb"] {
             #expect(throws: MemberError.self) { try TokenCommands.find(id, among: tokens) }
         }

@@ -25,6 +25,7 @@ import Vocabulary
         #expect(names(table) == ["a", "b", "c"])
         #expect(table.count == 4)
         table.put("a", due: at(40), hasCalendar: false)
+        // "c" moves away and back to its old time, and must still be listed only once.
         table.put("c", due: at(5), hasCalendar: false)
         table.put("c", due: at(30), hasCalendar: false)
         #expect(names(table) == ["b", "c", "a"])

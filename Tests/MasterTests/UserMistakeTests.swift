@@ -63,6 +63,7 @@ import Vocabulary
 
     @Test func `in the machine's time zone is reported if a time depends on it`() async throws {
         try await TestCLI.with { first in
+            // This POSIX rule names no known zone, so times that need one are read as UTC.
             let cli = try await TestCLI(at: first.cluster, zone: "JST-9")
             for time in ["06:00", "yesterday", "2026-01-02", "'2026-01-02 03:00'"] {
                 #expect(await cli.done("run list --since \(time)").errors.contains("read as UTC"))
@@ -80,6 +81,8 @@ import Vocabulary
     @Test func `of mixing up the job's and the machine's zone is noted for --at`() async throws {
         try await TestCLI.with { first in
             let cli = try await TestCLI(at: first.cluster, zone: "Asia/Tokyo")
+            // The note is for a time that is read in the job's default zone, UTC: one that is valid
+            // after `@at` (which the form with a space is not), with neither an offset nor --tz.
             let times = [
                 "2100-01-02T06:00": true, "'2100-01-02 06:00'": false,
                 "2100-01-02T06:00:00Z": false,
@@ -103,6 +106,7 @@ import Vocabulary
                 let outcome = await cli.rota(line)
                 #expect(outcome.code == .failed && outcome.errors.contains("a sentence such as"))
             }
+            // Letters alone do not make a sentence: this cron expression is accepted.
             await cli.done("job set a 'schedule=H H 1 1 1'")
         }
     }
@@ -137,6 +141,7 @@ import Vocabulary
             let errors = await cli.rota("pool add there limit=1 --tenant shop").errors
             #expect(errors.contains("Try: rota --tenant shop pool edit there"))
             await cli.done("--tenant shop pool show there")
+            // The last form is how Bash passes `--tenant=shop` to a completion.
             for option in ["--tenant shop", "--tenant=shop", "--tenant = shop"] {
                 let names = await cli.done("__complete -- pool show \(option) t").output
                 #expect(names.contains("there"), "\(option)")
@@ -149,6 +154,7 @@ import Vocabulary
             Failure(response: ClientResponse(status: 404, headers: [], body: Array(body.utf8))).next
                 ?? ""
         }
+        // Only masters before 0.3.0 send no `code`; with one, the hint of the master is shown.
         for detail in ["There is nothing at /v1/secrets.", "There is no parameter set here."] {
             #expect(advice(#"{"detail": "\#(detail)", "hint": "GET /v1"}"#).contains("update"))
             #expect(advice(#"{"detail": "\#(detail)", "code": "x", "hint": "a"}"#) == "a")
@@ -166,6 +172,7 @@ import Vocabulary
     func `of concurrent creation overwrites nothing`(mine: String, theirs: String) async throws {
         try await TestCLI.with { cli in
             let other = try await TestCLI(at: cli.cluster)
+            // The other user creates the object just before this command sends its change.
             cli.state.withLock { $0.interruption = { await other.done(theirs) } }
             #expect(await cli.rota("\(mine)").code != .done)
             let kind = mine.prefix { $0 != " " }

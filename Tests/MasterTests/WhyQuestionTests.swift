@@ -64,6 +64,7 @@ import Vocabulary
         let (time, now) = try (at("2026-01-02T02:00:00Z"), at("2026-01-02T04:00:00Z"))
         let start = try #require(try timeline(of: Job(spec: spec)).instant(after: time))
         let editedAt = time.advanced(by: .seconds(1))
+        // An edit withdraws the time unless 02:00 on that day is still on the schedule.
         let edits: [(change: (inout JobSpec) -> Void, isWithdrawn: Bool)] = [
             ({ $0.schedule = "0 1 * * *" }, true),
             ({ $0.schedule = nil }, true),
@@ -76,6 +77,7 @@ import Vocabulary
             var edited = spec
             edit.change(&edited)
             let timeline = try timeline(of: Job(spec: spec).edited(with: edited, at: editedAt))
+            // No time, the delayed start and the scheduled time all mean the same run.
             for asked in [nil, start, time] {
                 let question = WhyQuestion(asked, at: now, along: timeline)
                 #expect(question.at == start, "row \(row)")
@@ -96,6 +98,7 @@ import Vocabulary
             .resumed(at: at("2026-01-01T06:59:30Z"))
         (spec.schedule, spec.rules.jitter) = ("* * * * *", .seconds(86_400))
         job = try job.edited(with: spec, at: at("2026-01-01T06:59:31Z"))
+        // Releases up to 0.3.0 applied a new jitter to the times before the edit as well.
         for index in job.eras.indices { job.eras[index].keepsDelay = false }
         let timeline = try timeline(of: job)
         let delayedStart = try #require(timeline.start(scheduledIn: asked...asked))
@@ -131,6 +134,7 @@ import Vocabulary
         var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 * * * *")
         spec.rules.jitter = .seconds(1_800)
         var job = Job(spec: spec)
+        // As above, the job forgets its first period; the skip shows that it had no jitter.
         for day in 2...9 {
             job = try job.paused(reason: "", at: at("2100-01-0\(day)T01:00:00Z"))
                 .resumed(at: at("2100-01-0\(day)T02:00:00Z"))

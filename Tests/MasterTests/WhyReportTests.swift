@@ -298,7 +298,7 @@ import Vocabulary
                         Reasons.why.calendarDay(
                             "freeze",
                             "Thu",
-                            CivilDate(daysSinceEpoch: 20_454),
+                            CivilDate(daysSinceEpoch: 20_454),  // 1 January 2026.
                             true,
                             Reasons.why.dayExcluded()
                         )
@@ -351,6 +351,7 @@ import Vocabulary
         #expect(report(until: nil).verdict == .paused)
         #expect(report(until: nil).remedies.map(\.text) == ["rota job resume etl/orders"])
         #expect(report(until: at(30)).verdict == .paused)
+        // It is now 00:20, so this pause has ended.
         #expect(report(until: at(15)).verdict == .pending)
     }
 
@@ -360,7 +361,8 @@ import Vocabulary
         }
         // By default a job keeps its newest 100 runs.
         #expect(verdict(nil) == .pruned && verdict(100) == .pruned)
-        // An edit made it due when the cursor was behind it already.
+        // With fewer newer runs, a record would still exist, so the time never ran. That happens
+        // if an edit makes a time due that the cursor has already passed.
         #expect(verdict(99) == .missed && verdict(0) == .missed)
     }
 
@@ -458,6 +460,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has a job's spec, a release that is too old, and the release that it needs.
             (["shell": ["script": "#!/bin/sh\n"]], "0.2.0", "0.3.0"),
             (["shell": ["command": "x", "files": ["a": ""]], "after": "a"], "0.1.0", "0.3.0"),
             (

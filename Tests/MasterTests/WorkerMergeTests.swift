@@ -6,6 +6,7 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `A worker that several nodes know` {
+    /// The older view, `reported`, adds its state and run to the newer one unless it is `silent`.
     @Test(arguments: [("working", "working", 1), ("leaving", "leaving", 1), ("silent", "idle", 0)])
     func `has the runs of the node that gets its reports`(state: String, shown: String, runs: Int) {
         var polled = WorkerView()

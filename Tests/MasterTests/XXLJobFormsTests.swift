@@ -11,10 +11,12 @@ import Vocabulary
     @Test func `keep a group that is entered by hand`() async throws {
         let client = try await ForeignClient(.xxlJob)
         let form = "appname=商店:a+b&title=Shop&addressType=1&addressList="
+        // XXL-JOB reports failure as code 500 and success as 200. "nowhere" is not a URL.
         #expect(try await client.send("POST /jobgroup/save", form + "nowhere").json["code"] == 500)
         #expect(
             try await client.send("POST /jobgroup/save", form + "http://a:1&odd=1").leftOut == "odd"
         )
+        // An executor registers under the same name, in which the form's `+` is a space.
         try await client.post(
             "/api/registry",
             ["registryKey": "商店:a b", "registryValue": "http://c:1/"]
@@ -30,6 +32,7 @@ import Vocabulary
         #expect(try await client.get("/jobgroup/remove?id=1").text("msg").contains("has jobs"))
         #expect(try await client.upload("/jobinfo/remove", "id", id).json["code"] == 200)
         #expect(try await client.get("/jobgroup/remove?id=1")["code"] == 200)
+        // With the manual entry removed, only the registered address remains.
         #expect(
             try await client.get("/jobgroup/pageList").column("addressList", of: "data") == [
                 "http://c:1/"
@@ -67,6 +70,7 @@ import Vocabulary
         #expect(row["triggerNextTime"] == 2_209_021_200_000 && row["triggerLastTime"] != 0)
         // XXL-JOB's codes, newest first: 0 is running, 500 has failed and 200 has succeeded.
         let filters: [String: [Value]] = [
+            // `logStatus=2` selects failed runs, and `start=2` skips the first two rows.
             "jobId=\(id)": [0, 500, 200], "jobId=9": [], "jobGroup=2": [], "logStatus=2": [500],
             "start=2": [200],
             "filterTime=2001-01-01+00:00:00+-+2002-01-01+00:00:00": [],

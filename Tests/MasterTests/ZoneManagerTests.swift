@@ -8,6 +8,7 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `Time zone data that is installed while a master runs` {
+    /// The first 09:00 in Berlin after 2026-01-01T00:00:00Z.
     private func next(_ zones: ZoneCatalog) throws -> String? {
         try Schedule(parsing: "0 9 * * *", zone: "Europe/Berlin", in: zones, seed: "a")
             .next(after: Instant(unixSeconds: 1_767_225_600))?.description

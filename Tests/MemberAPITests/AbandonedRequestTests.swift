@@ -7,6 +7,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `A request whose caller has gone` {
+    /// What the route does; a shared read runs in a task of its own, as if others awaited it.
     enum Work { case read, readAfterWrite, sharedRead }
 
     @Test(arguments: [
@@ -32,6 +33,7 @@ import Vocabulary
         var request = HTTPRequest(method: method, path: "/v1/x")
         request.isAbandoned = { true }
         #expect(await router.respond(request).status == (goesOn ? 200 : 503))
+        // No store call was interrupted, which would force a check of the store's history.
         #expect(!witness.needsCheck)
     }
 }

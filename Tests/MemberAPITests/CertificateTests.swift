@@ -10,6 +10,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+/// A certificate is valid for 90 days by default, and is renewed after 30.
 @Suite final class `A member's certificate`: Sendable {
     private let folder = NSTemporaryDirectory() + "tls-" + UUID().uuidString
     private let start = SystemClock.wall
@@ -118,6 +119,7 @@ import Vocabulary
         await #expect(throws: MemberError.self) { try await node.refresh(at: day(40), nobody) }
         #expect(try await echo(from: node, to: node))
         #expect(
+            // The doctor warns once less than half of the 90 days is left.
             [40, 50, 91].flatMap { CheckResult.certificates(node, at: day($0)) }.map(\.status) == [
                 .ok, .warn, .fail,
             ]

@@ -102,6 +102,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         }
         // Each caller gets half, rounded up, of what is left of the tenant's 16 connections.
         #expect(granted == [8, 4, 2, 1, 1, 0])
+        // Another tenant gets half of the 16 that are still free, and its caller half of those.
         #expect(await site.countResponses("/feed", as: reader("li", of: "bank"), times: 20) == 4)
         #expect(await site.countResponses("/feed", as: reader("root", of: "*")) == 1)
         #expect(await site.countResponses("/feed", as: member, times: 40) == 40)
@@ -109,6 +110,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
     }
 
     @Test func `refuse polls and waits before they begin, and no short request`() async {
+        // A caller's share is 8, so 2 of the 10 polls are refused and never reach the handler.
         #expect(await site.countResponses("/poll", as: reader("a"), times: 10, status: 429) == 2)
         let polls = site.polls.load(ordering: .relaxed)
         #expect(polls == 8)
@@ -143,6 +145,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
     }
 
     @Test func `count the members that wait for one run's log`() async {
+        // Relays get 8 of the 64 connections: up to 4 for a tenant, and 2 for one run.
         #expect(await site.countResponses("/log/A", [("wait", "1")], as: member, times: 9) == 2)
         #expect(await site.countResponses("/log/B", [("wait", "1")], as: member) == 1)
         #expect(await site.countResponses("/log/A", as: member, times: 9) == 9)
@@ -160,8 +163,9 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         }
         var granted = 0
         for run in 0..<12 { granted += await follow("S\(run)", of: "shop") }
+        // One tenant gets half of the 8 connections for relays.
         #expect(granted == 4)
-        // Members of release 0.2.0 name no tenant.
+        // Members of release 0.2.0 name no tenant; together they get half of the remaining 4.
         for run in 0..<12 { granted += await follow("O\(run)", of: nil) }
         #expect(granted == 6)
         #expect(await follow("B", of: "bank") == 1)

@@ -32,6 +32,8 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let later = history.commit([(History.key("a"), nil), (History.key("c"), "three")])
         var transcript = ""
+        // The lines begin with a listing, in two chunks, before `later` is applied. The events
+        // resume after the first commit, and their first chunk is the `retry` preamble.
         for form in [FeedFormat.lines, .serverSentEvents] {
             let start = form == .lines ? nil : history.batches[0].position.revision
             let body = try await FeedBody.open(feed, since: start, form: form)
@@ -44,6 +46,7 @@ import Vocabulary
     }
 
     @Test func `an idle feed sends keep-alives and periodic bookmarks`() async throws {
+        // `pause` is the time between bookmarks; until one is due, `:` is sent as a keep-alive.
         for (pause, expected) in [
             (Duration.seconds(3_600), ":\n\n:\n\n"),
             (
@@ -72,7 +75,7 @@ import Vocabulary
         history.commitJobs(1)
         _ = try await replica.apply(history.batches)
         let body = try await FeedBody.open(feed, since: history.head.revision, form: .lines)
-        history.commitJobs(20)
+        history.commitJobs(20)  // The replica keeps only five batches.
         _ = try await replica.apply(history.batches)
         let transcript = await text(body, chunks: 2)
         #expect(transcript.contains("\"type\":\"reset\""))
@@ -144,6 +147,7 @@ import Vocabulary
         var gone = record
         gone.isDeleted = true
         gone.author = "ki\"m\\\u{7F}é"
+        // The last two are a leap day (2000-02-29) and the last millisecond of 2099.
         for at in [-5, 0, 1_000, 951_782_400_000, 4_102_444_799_999] as [Int64] {
             gone.updatedAt = Instant(unixMilliseconds: at)
             #expect(copied(gone) == written(gone))

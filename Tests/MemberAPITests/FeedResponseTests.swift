@@ -23,7 +23,7 @@ import Vocabulary
         #expect(try revision(since: "1.7", seen: nil) == "1.7")
         #expect(try revision(since: nil, seen: "1.9") == "1.9")
         #expect(try revision(since: "1.7", seen: "1.9") == "1.9")
-        // Another server's id does not keep anybody from what the address says.
+        // An invalid event id is ignored if `since` is given.
         #expect(try revision(since: "1.7", seen: "x") == "1.7")
         for (since, seen) in [("x", nil), (nil, "x")] as [(String?, String?)] {
             #expect(throws: Problem.self) { try revision(since: since, seen: seen) }

@@ -44,6 +44,7 @@ import Vocabulary
             (.out, [0x61]), (.out, [0x62]), (.note, [0x63]), (.err, [0x64]),
         ]
         try await writeLog(lines.map { LogLine(stream: $0, at: .epoch, text: $1) })
+        // `n` is a segment's length, `o` its offset, `s` its stream, and `l` the text of a note.
         let time = #""t":"1970-01-01T00:00:00Z""#
         #expect(
             try await text(.segments) == """
@@ -170,6 +171,7 @@ import Vocabulary
                 guard next > offset, next < end else { break }
                 offset = next
             }
+            // The trailing space of "long " stands in for the newline that such a reader assumes.
             #expect(texts == ["long", "line", "done"])
         }
     }
@@ -202,6 +204,7 @@ import Vocabulary
         let events = try await text(.events)
         let bounds = "[\(missing.lowerBound),\(missing.upperBound)]"
         let gap = "event: truncated\nid: \(missing.upperBound)\ndata: {\"missing\":\(bounds)}\n\n"
+        // The gap is reported exactly once.
         #expect(events.components(separatedBy: gap).count == 2)
         #expect(try await !text(.events, offset: -100).contains("truncated"))
         let inGap = try await text(.events, offset: missing.upperBound - 8)

@@ -6,6 +6,7 @@ import Vocabulary
 @testable import MemberAPI
 
 @Suite struct `The log of a lost run` {
+    /// Why a log with these `lines` leaves the run's end in doubt; `nil` if it proves the end.
     private func unconfirmedEnd(
         _ lines: [(LogStream, String)],
         isClosed: Bool = true,
@@ -32,6 +33,7 @@ import Vocabulary
     @Test(arguments: [UnconfirmedEnd.survivedKill, .handlerSilent, .serverSilent])
     func `proves nothing if its runner has noted a doubt`(noted: UnconfirmedEnd) async throws {
         let note = try #require(noted.note?.text)
+        // Only the last 4,096 bytes of a log are searched for the note.
         let long = String(repeating: "x", count: 9_000)
         #expect(try await unconfirmedEnd([(.out, long), (.note, note), (.err, "rest")]) == noted)
     }

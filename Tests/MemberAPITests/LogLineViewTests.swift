@@ -17,6 +17,7 @@ import Vocabulary
     }
 
     @Test func `distinguishes line, segment and end records`() {
+        // `o` is the offset, `s` the stream, `l` a line's text, and `n` a segment's length.
         let documents: [Value] = [
             ["o": 0, "s": "out", "l": "a"], ["o": 2, "s": "out", "n": 9],
             ["next": 11, "end": 40, "missing": [3, 5]], ["next": 11, "end": true], "noise",

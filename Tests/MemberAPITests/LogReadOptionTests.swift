@@ -27,7 +27,7 @@ import Testing
         #expect(try options(offset: 7, [events, seen]).offset == 4_711)
         #expect(try options(offset: 7, [events, seen]).seen == 4_711)
         #expect(try options(offset: 7, [events]).seen == nil)
-        // The id means nothing in another form, and an odd one nothing at all.
+        // The id is ignored unless the response is an event stream and the id is a valid offset.
         #expect(try options(offset: 7, [seen]).offset == 7)
         for odd in ["-1", "x", "", "99999999999999999999"] {
             #expect(

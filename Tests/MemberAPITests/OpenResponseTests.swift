@@ -85,6 +85,7 @@ private final class Registry: Sendable {
     @Test func `ends if the caller's role is reduced, but not if it grows or the store is down`()
         async throws
     {
+        // The caller begins as an editor of acme. Each row has what a later check finds.
         let cases: [(Result<Principal, Problem>, goesOn: Bool)] = [
             (.success(Principal(name: "li", tenant: "acme", role: .reader)), false),
             (.success(Principal(name: "li", tenant: "other", role: .admin)), false),
@@ -113,6 +114,7 @@ private final class Registry: Sendable {
             return HTTPResponse(status: 200, body: .stream(late))
         }
         var router = router(wait)
+        // A foreign request is one in another scheduler's protocol, which bypasses the routes.
         if isForeign {
             router.compatHandler = { [registry] _, open in
                 open.bind(to: Registry.editor, credential: "key") {
@@ -161,6 +163,7 @@ private final class Registry: Sendable {
         let before = registry.questions
         registry.revoke()
         for body in bodies { #expect(try await body.next() == nil) }
+        // The token is checked once a second for all ten responses, not once for each.
         #expect((1...2).contains(registry.questions - before))
     }
 }

@@ -34,12 +34,14 @@ import Vocabulary
             text == "n1, which holds this log, does not respond; n2 has a copy up to byte 2"
         )
         #expect(last.lines.last?.line.stream == .note)
+        // A reader that is already at the end gets no second note.
         let again = noted(page(next: 2, end: 2), from: 2)
         #expect(again.isComplete && again.lines.count == 1)
     }
 
     @Test func `is rejected if a page's next offset moves backwards`() {
         #expect(RemoteLog.isValidPage(page(next: 2, end: 9), from: 0))
+        // An offset beyond the end of the log may be answered with the end.
         #expect(RemoteLog.isValidPage(page(next: 2, end: 2), from: 99))
         #expect(!RemoteLog.isValidPage(page(next: 2, end: 9), from: 3))
     }

@@ -6,6 +6,7 @@ import Vocabulary
 
 @Suite struct `Routing` {
     private func router(_ routes: [Route], as principal: Principal) -> Router {
+        // The last closure finishes each response; here it returns the response unchanged.
         Router(
             routes: routes,
             identify: { _ in principal },

@@ -73,7 +73,7 @@ import Vocabulary
                 "run a running", "run a succeeded", "run b running", "run b succeeded",
             ]
         )
-        // Whoever was cut off within a commit gets the rest of it, and no more.
+        // A client that resumes after any of the four events gets exactly the remaining ones.
         for cut in 0..<3 {
             let told = events.filter { $0["type"]?.string != "bookmark" }
             let rest = try await follow("runs", since: position(of: told[cut])) {
@@ -104,7 +104,7 @@ import Vocabulary
         let topics = try FeedTopics(["jobs", "nodes"])
         let start = FeedPosition(list: .zero)
         let body = TopicBody(topics, tenants: nil, from: start, form: .lines)
-        _ = await body.next()
+        _ = await body.next()  // The opening bookmark.
         body.follow { .broken }
         #expect(await body.next() == nil)
     }
@@ -173,6 +173,7 @@ import Vocabulary
         }
         #expect(wrong?.hint == "Did you mean jobs?")
         let old = await #expect(throws: Problem.self) {
+            // This position is in epoch 7 of the run events, which the store does not have.
             try await follow("runs", since: "1.1~7.3") { _ in true }
         }
         #expect(old?.kind == .revisionExpired)
@@ -199,6 +200,9 @@ import Vocabulary
         _ = try await follow("runs", members: [node]) { !$0.isEmpty }
     }
 
+    /// A position is the job list's revision, then optionally `~EPOCH.COMMIT` of the run events.
+    ///
+    /// A third number counts the events of that commit that were delivered; it is never 0.
     @Test(arguments: ["1.4172", "1.4172~1.88231", "1.4172~2.88231.5"])
     func `parses and prints its positions`(_ text: String) {
         #expect(FeedPosition(text)?.description == text)

@@ -10,6 +10,7 @@ import Vocabulary
     private func ms(_ numbers: Int64...) -> [Duration] { numbers.map { .milliseconds($0) } }
 
     @Test func `its clock is compared with the median of all, its own included`() {
+        // The numbers say how far the other clocks are ahead; its own clock adds a zero.
         #expect(ClockWatch.offset(among: []) == nil)
         #expect(ClockWatch.offset(among: ms(1_000)) == .milliseconds(500))
         #expect(ClockWatch.offset(among: ms(-900, -1_000)) == .milliseconds(-900))
@@ -25,6 +26,7 @@ import Vocabulary
         }
         #expect(update(offset: nil) == nil && update(offset: 250) == nil)
         #expect(update(offset: -300) == .off(.milliseconds(-300)))
+        // The warning is given only once while the clock stays off.
         #expect(update(offset: -400) == nil && update(offset: 500) == nil && !watch.isExcluded)
         #expect(update(offset: 501) == .out(.milliseconds(501)) && watch.isExcluded)
         #expect(update(offset: 401) == nil && watch.isExcluded)
@@ -42,9 +44,12 @@ import Vocabulary
         }
         // An hour behind, between one that is right and one that is a day behind.
         #expect(firstUpdate(ms(3_600_000, -86_400_000)) == .split(.zero))
+        // The same three clocks, as the one that is right sees them.
         #expect(firstUpdate(ms(-3_600_000, -90_000_000)) == .split(.milliseconds(-3_600_000)))
+        // A majority must be within 500 ms of the median: two of three are, two of four are not.
         #expect(firstUpdate(ms(10, -86_400_000)) == nil)
         #expect(firstUpdate(ms(-5_000, 5_000, 20)) == .split(.milliseconds(10)))
+        // Both clocks are 450 ms from their median, so they agree, but are worth a warning.
         #expect(firstUpdate(ms(900)) == .off(.milliseconds(450)))
         var watch = ClockWatch()
         #expect(watch.update(among: ms(3_600_000, -86_400_000)) != nil && watch.isExcluded)

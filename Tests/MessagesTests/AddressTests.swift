@@ -20,6 +20,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // In each URL, a value from the message could change the scheme, host or port.
         "https://{{to}}/say", "https://{{to}}.chat.example/", "https://chat.example{{field.k}}/",
         "https://chat.example:{{to}}/", "https:///{{to}}/", "https://ada@{{ to }}/", "{{to}}/say",
         "https://chat.example{{field.a/b}}/", "http{{to}}://chat.example/",

@@ -71,6 +71,7 @@ extension AlertMachine {
         let rounds = alerts.rounds()
         #expect(rounds.first?.contains { $0.tenant == "bank" } == true)
         for round in rounds {
+            // The message that exhausts the budget is still sent, and so is that of `bank`.
             #expect(round.reduce(0) { $0 + $1.size } < AlertMachine.tenantByteBudget + 10_000)
         }
         let told = rounds.joined().filter { $0.tenant == "shop" }.map(\.address.recipient)
@@ -82,6 +83,7 @@ extension AlertMachine {
         var alerts = AlertMachine(policies: 4)
         alerts.fail("backup", in: "shop")
         var messages = Array(alerts.rounds(atMost: 2).joined())
+        // Only some of the 200 recipients (4 policies of 50) have had the alert so far.
         #expect((1..<200).contains(messages.count))
         alerts.close(Incident.Topic(.failed, "backup", in: "shop"), as: .recovered, at: start)
         messages += alerts.rounds().joined()
@@ -95,6 +97,7 @@ extension AlertMachine {
         alerts.fail("backup", in: "shop")
         let told = alerts.rounds(atMost: 30).joined().count
         let incident = try #require(alerts.incidents.values.first)
+        // Of the 10,000 recipients, only those that fit into `audienceBytes` are notified.
         #expect(incident.isAudienceFull && (1_000..<2_000).contains(told))
         #expect(JSON.bytes(incident.value).count < Incident.audienceBytes + 1_000)
         #expect(alerts.rounds().isEmpty)
@@ -107,6 +110,8 @@ extension AlertMachine {
             for number in 0..<300 { alerts.fail("j\(number)", in: "shop", second: second) }
             alerts.fail("payroll", in: "bank", second: second)
         }
+        // The first failures were taken above. The repetitions of `shop` exceed its budget for one
+        // call, so they take several, and `bank` does not wait for them.
         let portions = (0..<4).map { _ in alerts.takeChanges() }
         #expect(portions[0].count < 150 && portions[0].contains { $0.tenant == "bank" })
         // Each of the 301 jobs has one incident, with both of its failures.

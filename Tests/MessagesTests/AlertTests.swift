@@ -91,6 +91,7 @@ extension AlertMachine {
             )
             return AlertRenderer(language: .english).document(of: incident, by: template).title
         }
+        // The limit is 64 KiB: 300 reasons of 200 bytes fit, and 400 do not.
         #expect(title(repeats: 300) == "mine")
         #expect(title(repeats: 400).hasPrefix("FAILED backup: xxx"))
     }
@@ -108,6 +109,7 @@ extension AlertMachine {
                 "ada", "ada ok", "ada",
             ]
         )
+        // A further failure belongs to the incident that is already open.
         #expect(alerts.recipients(atSecond: 6, after: run(.failed, 6)) == [])
     }
 
@@ -122,6 +124,7 @@ extension AlertMachine {
         #expect(successor.incidents.values.map(\.count) == [1, 1])
         #expect(successor.recipients(atSecond: 5) == ["ada", "ada ok", "ada"])
         successor.ended(run(.succeeded, 6), of: plainJob)
+        // The job failed again soon after recovering, so it must now stay healthy for 300 s.
         successor.settle(at: at(400))
         #expect(successor.recipients(atSecond: 400) == ["ada ok"])
     }
@@ -143,6 +146,7 @@ extension AlertMachine {
     @Test
     func `wait for the last retry if the store gives no hint, and for the failure count`() {
         var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
+        // Only a second attempt is final, and the policy alerts at the second final failure.
         job.retries.limit = 1
         #expect(
             alerts.recipients(
@@ -184,6 +188,7 @@ extension AlertMachine {
         acknowledged.tenant = "acme"
         acknowledged.until = at(999)
         #expect(alerts.recipients(atSecond: 500, silences: [acknowledged]) == [])
+        // The recovery is sent even without the policy, but not to eve, who was never alerted.
         alerts.rules = MessageRules()
         #expect(
             alerts.recipients(atSecond: 600, after: run(.succeeded, 600), silences: [acknowledged])
@@ -195,7 +200,7 @@ extension AlertMachine {
     }
 
     @Test func `are held in quiet hours, and remind once a day`() {
-        // It is 23:13:20 there.
+        // `start` is 23:13:20 in the offset of one hour that `recipients` uses.
         var alerts = AlertMachine(policy: ["quiet": "23:00-01:00", "repeat": "1d"])
         #expect(alerts.recipients(atSecond: 0, after: run(.failed, 0)) == [])
         #expect(
@@ -223,6 +228,7 @@ extension AlertMachine {
         #expect(alerts.recipients(atSecond: 90, after: slow) == ["ada"])
         (slow.claimedAt, slow.finishedAt) = (at(120), at(130))
         alerts.handleStart(slow)
+        // The next start does not close the incident; the end of that run without a skip does.
         #expect(alerts.recipients(atSecond: 120) == [])
         #expect(alerts.recipients(atSecond: 130, after: slow) == ["ada ok"])
     }
@@ -234,6 +240,7 @@ extension AlertMachine {
         for message in alerts.takeMessages(at: start, silences: [], offset: { _, _ in 0 }) {
             alerts.handleUndelivered(message, at: start)
         }
+        // Nobody has received the alert, so a new failure sends it and a success sends nothing.
         #expect(alerts.recipients(atSecond: 1) == [])
         #expect(
             alerts.recipients(atSecond: 2, after: run(next, 2)) == (next == .failed ? ["ada"] : [])
@@ -252,6 +259,8 @@ extension AlertMachine {
             jobs: [UID("backup"): plainJob],
             until: at(900)
         ) { _, _ in 0 }
+        // The events at 0, 5 and 100 cause alerts; the first two are grouped into one message, as
+        // they are within 20 s. The failure at 200 belongs to the open incident.
         #expect(past.counts.mapValues { [$0.alerts, $0.messages] } == ["ops": [3, 2]])
     }
 }
@@ -260,6 +269,7 @@ extension AlertMachine {
     @Test func `name a thousand jobs in a few messages of the smallest chat`() {
         var (alerts, queue, texts) = (AlertMachine(policy: [:]), ChannelQueue(), [String]())
         let names = (0..<1_000).map { "billing/customer_report-\($0)" }
+        // 17 jobs fail each second, so all have failed within a minute.
         for second in 0..<90 {
             for name in names.dropFirst(second * 17).prefix(17) {
                 alerts.ended(run(.failed, second, name), of: plainJob)
@@ -285,6 +295,7 @@ extension AlertMachine {
     }
 
     @Test func `get no two texts under one key`() throws {
+        // The two rows give different texts, but the key is the same for both.
         var task = MessageTask(channel: "ops", template: ["text": "{{row.n}}"])
         task.key = "2026"
         let mailing = try Mailing(task, in: "acme", rules: rules([:]))
@@ -301,6 +312,7 @@ extension AlertMachine {
 
     @Test func `keep to the rate limit across a change of notifier`() {
         var queue = ChannelQueue()
+        // The rate is 2 per minute, and the minute is padded to 62 s.
         let sent = [0, 1, 2, 59, 62].map { second in
             queue = ChannelQueue(sendRate: queue.sendRate)
             queue.messages = [message()]
@@ -316,6 +328,7 @@ extension AlertMachine {
         queue.messages = [message()]
         _ = queue.start(channel(type), at: start)
         _ = queue.finish(Attempt(.unknown, ""), of: type, at: start)
+        // The first retry is due after 5 s.
         #expect(queue.start(channel(type), at: at(4)) == nil)
         let title = queue.start(channel(type), at: at(5))?.message.document.title
         #expect(title == ([.sms, .call].contains(type.medium) ? nil : " (possibly sent before)"))
@@ -328,6 +341,7 @@ extension AlertMachine {
         queue.messages = alerts.takeMessages(at: start, silences: []) { _, _ in 0 }
         _ = queue.start(channel(.pagerduty), at: start)
         _ = queue.finish(Attempt(.later, ""), of: .pagerduty, at: start)
+        // The alert waits for its retry, and the recovery waits behind it.
         #expect(queue.start(channel(.pagerduty), at: at(1)) == nil)
         #expect(queue.expire(.pagerduty, at: at(90_000)).map(\.state) == [.expired, .expired])
     }

@@ -88,6 +88,8 @@ extension AlertMachine {
 
 @Suite struct `The alerts of an incident` {
     @Test(arguments: [
+        // The quiet hours, and the minutes after noon of the alerts still to come. Quiet hours
+        // postpone an alert, and the waits of 15 and 30 minutes each count from the previous one.
         ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
     ])
     func `are sent at their planned times`(quiet: String, minutes: [Int]) throws {
@@ -116,6 +118,7 @@ extension AlertMachine {
         machine.handleUndelivered(sent[0], at: at(minute: 20))
         let incident = try #require(machine.incidents.values.first)
         #expect(Set(machine.rules.addressees(of: incident)) == Set(sent.map(\.address)))
+        // The ids are those of the last `count` rounds of alerts, newest first.
         #expect(incident.alertIDs(to: sent[0].address, count: 9).last == sent[0].id)
         #expect(incident.alertIDs(to: sent[1].address, count: 1) == [sent[1].id])
     }

@@ -66,6 +66,10 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
     }
 
     /// Each line has a type of channel, the expected outcome, and the response's status and body.
+    ///
+    /// `-` is a body that does not matter. The status of `sendmail` is its exit code, of which 75
+    /// is `EX_TEMPFAIL`. `later` is for codes that mean busy or rate-limited, and `unknown` for a
+    /// successful status with a body that is not in the provider's format.
     @Test(
         arguments: """
             mail sent 250 queued

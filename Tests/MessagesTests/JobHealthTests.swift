@@ -17,6 +17,9 @@ import Vocabulary
         var open: [Incident.Kind] { alerts.open.keys.map(\.kind).sorted { $0.rank < $1.rank } }
         var now: Instant { start.advanced(by: .seconds(second)) }
 
+        /// A run that is claimed `fence` seconds after `start`.
+        ///
+        /// `instant` is its scheduled time in seconds, and `part` makes it one of two shards.
         func run(_ state: RunState, fence: Int, instant: Int? = nil, part: Int? = nil) -> RunRecord
         {
             RunRecord(
@@ -70,6 +73,7 @@ import Vocabulary
 
     @Test func `follows the store on whether a retry comes, whatever the job says`() {
         var runSequence = RunSequence()
+        // `.attempt` means that the store has queued another attempt; by default it has not.
         runSequence.end(runSequence.run(.failed, fence: 1), .attempt)
         runSequence.end(runSequence.run(.lost, fence: 2), .attempt)
         #expect(runSequence.open == [])
@@ -91,15 +95,18 @@ import Vocabulary
         runSequence.end(.succeeded, fence: 1)
         runSequence.end(.killed, fence: 3)
         #expect(runSequence.open == [.failed])
+        // A run that had nothing to do counts as a success.
         runSequence.end(.skipped, fence: 4)
         #expect(runSequence.open == [])
     }
 
     @Test func `needs all shards of a later scheduled time, and counts each time once`() {
         var runSequence = RunSequence()
+        // Both shards of time 1 fail, which counts once.
         runSequence.end(runSequence.run(.failed, fence: 2, instant: 1, part: 1), .shardsPending)
         runSequence.end(runSequence.run(.failed, fence: 3, instant: 1, part: 2), .finished(.failed))
         #expect(runSequence.alerts.incidents.values.map(\.count) == [1])
+        // The success at time 0 is too early to count. Times 2 and 3 each have a failed shard.
         runSequence.end(
             runSequence.run(.succeeded, fence: 4, instant: 0, part: 2),
             .finished(.succeeded)
@@ -131,6 +138,7 @@ import Vocabulary
         runSequence.end(.succeeded, fence: 4)
         runSequence.end(.succeeded, fence: 5, schedule: 1)
         #expect(runSequence.open == [.failed])
+        // Only schedule 2 is still failing. Once it is removed, the next success ends the incident.
         runSequence.job.flow.scheduleParameters.removeLast()
         runSequence.end(.succeeded, fence: 6, schedule: 0)
         #expect(runSequence.open == [])
@@ -156,6 +164,7 @@ import Vocabulary
 
     @Test func `is bad once three runs in a row were replaced`() {
         var runSequence = RunSequence()
+        // The success of run 3 restarts the count, so run 6 is the third in a row.
         for fence in 1...6 {
             var run = runSequence.run(fence == 3 ? .succeeded : .killed, fence: fence)
             run.kill = KillOrder(
@@ -227,10 +236,12 @@ import Vocabulary
     @Test func `is bad if its chain has stopped, and not for a branch that was not taken`() {
         var runSequence = RunSequence()
         runSequence.job.flow.after = ["slow": .succeeded]
+        // No incident: `slow` ended in another state, this job ran, or the time was superseded.
         runSequence.skip(.after, step: FlowStep(.passed, .skipped, notified: ["slow": .failed]))
         runSequence.skip(.after, step: FlowStep(.ended, .skipped))
         runSequence.skip(.superseded)
         #expect(runSequence.open == [])
+        // First `slow` has not ended at all; then the step itself fails, with a reason of its own.
         runSequence.skip(.after, step: FlowStep(.passed, .skipped))
         runSequence.skip(.after, step: FlowStep(.ended, .failed, reason: "{{n}} is 3.0"))
         #expect(runSequence.open == [.failed, .notStarted])
@@ -253,6 +264,7 @@ import Vocabulary
     @Test func `recovers from a self-overlap only once a later run succeeds in time`() {
         var runSequence = RunSequence()
         runSequence.skip(.overlap)
+        // The skip is at second 100. Both runs are claimed after it, but only the second succeeds.
         runSequence.end(.killed, fence: 150)
         #expect(runSequence.open == [.notStarted])
         runSequence.end(.succeeded, fence: 250)
@@ -286,6 +298,7 @@ import Vocabulary
         first.finishedAt = start
         other.finishedAt = start
         second.finishedAt = start.advanced(by: .seconds(9))
+        // `second` retries `first` and ends last; by then the other shard has failed for good.
         let consequences = RunConsequence.of([first, second, other])
         #expect(
             [first, other, second].map { consequences[$0.id] } == [

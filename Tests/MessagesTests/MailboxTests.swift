@@ -24,6 +24,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Only the domain may be non-ASCII, if it needs no normalising (a combining accent and a
+        // full-width letter do) and each of its labels fits in 63 bytes once encoded.
         "jürgen@x.example", "ada@bu\u{308}cher.example", "ada@ü\r\nb.example", "ada@ü b.example",
         "ada@ｘ.example", "ada@ü@x.example", "Ada <ada@x.example>",
         "ada@" + String(repeating: "ü", count: 60),
@@ -33,6 +35,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A name is quoted, or encoded in Base64 if it has a quote or is not ASCII.
         ("Rota <rota@x.example>", #""Rota" <rota@x.example>"#),
         (#""Shop, Inc." <rota@x.example>"#, #""Shop, Inc." <rota@x.example>"#),
         ("商店 <rota@x.example>", "=?UTF-8?B?5ZWG5bqX?= <rota@x.example>"),

@@ -4,6 +4,7 @@ import Vocabulary
 @testable import Messages
 
 @Suite struct `Text that a provider echoes` {
+    /// The forms are: plain, URL-encoded, JSON without and with an escaped slash, HTML, and Base64.
     @Test(arguments: [
         #"a/b&c"d e"#, "a%2Fb%26c%22d%20e", #"a/b&c\"d e"#, #"a\/b&c\"d e"#, "a/b&amp;c&#34;d e",
         "YS9iJmMiZCBl",

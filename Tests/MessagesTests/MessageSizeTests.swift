@@ -33,6 +33,7 @@ import Vocabulary
     }
 
     @Test func `counts once for each recipient`() {
+        // Each repeat adds 4 KiB, so 50 recipients make 1,000 KiB with five, and 1,200 with six.
         var task = MessageTask(channel: "ops", template: ["text": text(5)])
         task.recipients = (0..<50).map { "r\($0)" }
         #expect(outcome(task, limit: 1 << 20) == "50")
@@ -49,6 +50,7 @@ import Vocabulary
 
     @Test func `counts what is filled into recipients, though little of it is kept`() {
         var task = MessageTask(channel: "ops", template: ["text": "hello"])
+        // The 30 recipients expand to 120 KiB, but are all the same and get one message.
         task.recipients = Array(repeating: "{{parameters.a}}", count: 30)
         #expect(outcome(task, limit: 200 << 10) == "1")
         #expect(outcome(task, limit: 100 << 10).contains("exceed 100KB"))

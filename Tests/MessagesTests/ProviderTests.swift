@@ -26,6 +26,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
 @Suite struct `A provider's response` {
     private let hook = channel(.webhook, ["url": "http://127.0.0.1:9"])
 
+    /// A pause counts from 2023-11-14T22:13:20Z and lasts 1 s to 1 h; an invalid date gives none.
     @Test(
         arguments: [
             ("Tue, 14 Nov 2023 22:15:20 GMT", 120), ("Tuesday, 14-Nov-23 22:15:20 GMT", 120),
@@ -89,6 +90,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
 }
 
 @Suite struct `An alert for Alertmanager` {
+    /// Of the labels, `job=other` loses to the built-in one, and Prometheus forbids the last four.
     private let fields: Value = [
         "since": "2023-11-14T22:00:00Z", "cluster": "eu", "owner": "ada",
         "labels": ["team=shop", "tier:1", "nightly", "job=other", "a-b", "9x", "__name__=x", "é"],
@@ -108,6 +110,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         let alerts = try #require(try body(.alertmanager, firing, after: 60).array)
         #expect(alerts.map { $0["labels"] } == [labels])
         #expect(alerts.first?["startsAt"] == "2023-11-14T22:00:00Z")
+        // The try is 60 s after `start`, which is 22:13:20.
         #expect(alerts.first?["endsAt"] == "2023-11-14T22:19:20Z")
         #expect(alerts.first?["generatorURL"] == "https://rota.example/runs/1")
     }
@@ -119,6 +122,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(alerts.allSatisfy { $0["endsAt"]?.instant == start })
     }
 
+    /// An alert without `since` comes from that release, which never resends: it fires for a year.
     @Test func `keeps its year and its labels while the notifier is of release 0.2.0`() throws {
         let alerts = try #require(try body(.alertmanager, alert()).array)
         #expect(alerts.map { $0["labels"] } == [oldLabels])
@@ -144,6 +148,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         "v1," + Base64.text(Hashing.hmacSHA256(Array("m.1700000000.".utf8), key: key))
     }
 
+    /// Each is `key` in base64: without the prefix, without padding, or with leftover bits set.
     @Test(arguments: [
         "c2l4dGVlbiBieXRlcyEhIQ==", "c2l4dGVlbiBieXRlcyEhIQ", "whsec_c2l4dGVlbiBieXRlcyEhIQ",
         "c2l4dGVlbiBieXRlcyEhIR",
@@ -154,6 +159,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
 
     @Test func `is signed once if a secret has only one interpretation`() {
         #expect(signatures(by: "whsec_c2l4dGVlbiBieXRlcyEhIQ==") == [signature(by: Self.key)])
+        // None of these can be decoded as base64.
         for secret in ["open-sesame", "abcde", "ab=c", "=="] {
             #expect(signatures(by: secret) == [signature(by: Array(secret.utf8))])
         }

@@ -34,12 +34,14 @@ import Vocabulary
         alert.alert = .init(incident: "i", kind: .failed, subject: "backup", isRecovery: false)
         var queue = ChannelQueue()
         queue.messages = [alert]
+        // A policy may delay an alert by up to an hour; only a longer wait shows a wrong clock.
         #expect(queue.start(channel(.mail), at: start.advanced(by: .seconds(-3_600))) == nil)
         #expect(queue.start(channel(.mail), at: dayBefore) != nil)
     }
 
     @Test func `discard a pause dated in the future, so that it does not return`() {
         var queue = putOff(for: .seconds(60))
+        // Trying to start removes the pause, so it is gone when the clock reaches `start` again.
         #expect(queue.isLimiterIdle(at: dayBefore))
         _ = queue.start(channel(.mail), at: dayBefore)
         #expect(queue.isLimiterIdle(at: start))

@@ -65,6 +65,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             "tries":0}
             """#
         #expect(try rewritten(waiting) == completed)
+        // A recipient is truncated to 300 bytes.
         let long = String(repeating: "a", count: 400)
         #expect(Message(["to": .string(long)], document: .null).address.recipient.utf8.count == 300)
     }
@@ -139,6 +140,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             delivery.value(leavingAt: uptime(94)),
             arrivingAt: uptime(5_000)
         )
+        // Six seconds were left on departure, and they count from the arrival on the other clock.
         #expect(passed?.deadline == uptime(5_006))
         #expect(delivery.expiredAttempt(at: uptime(99)) == nil)
         #expect(delivery.expiredAttempt(at: uptime(100))?.outcome == .later)

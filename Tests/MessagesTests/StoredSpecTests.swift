@@ -34,6 +34,7 @@ import Vocabulary
 
     @Test func `of a channel keeps no secret if a later release's field is dropped`() {
         let spec: Value = ["type": "webhook", "url": "sealed:https://a.example"]
+        // The first spec is the edited one. `rate` is harmless, but the unknown `proxy` may matter.
         #expect(Channel.keepsSecrets(spec.with(["rate": 5]), of: spec))
         #expect(!Channel.keepsSecrets(spec, of: spec.with(["proxy": "https://b.example"])))
     }

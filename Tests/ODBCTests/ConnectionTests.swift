@@ -112,7 +112,7 @@ import Testing
         #expect(error?.work == "running `SELECT * FROM nowhere_at_all`")
         #expect(error?.description.contains("nowhere_at_all") == true)
         #expect(error?.description.contains("[") == false)
-        if kind == .postgres { #expect(error?.state == "42P01") }
+        if kind == .postgres { #expect(error?.state == "42P01") }  // undefined_table
     }
 
     @Test func `reports why connecting failed, without the password`() throws {
@@ -128,7 +128,7 @@ import Testing
         let missing = #expect(throws: ODBCError.self) {
             _ = try Connection(to: ODBCConnectionString("no-such-source"), within: .seconds(5))
         }
-        #expect(missing?.state == "IM002")
+        #expect(missing?.state == "IM002")  // ODBC's state for an unknown data source.
     }
 
     @Test func `is ended from another thread, and by its time limit`() async throws {

@@ -7,7 +7,7 @@ import Operations
 import Testing
 import Vocabulary
 
-/// Guards against another way to ask that forgets to look at who asks.
+/// Each operation checks the role itself, so that a new interface cannot forget the check.
 @Suite struct `Operations check access themselves and refuse` {
     private func perform(
         _ permission: Permission,
@@ -82,9 +82,11 @@ import Vocabulary
         for role in Role.allCases where role < permission.role {
             #expect(await kind(as: role) == .notAllowed)
         }
+        // The refused calls have changed nothing and notified no node.
         #expect(await fixture.store.pulse().head == head)
         #expect(await fixture.store.pendingStarts(in: nil, limit: 10).isEmpty)
         #expect(fixture.fleet.notifications == words)
+        // With the required role, the call may still fail, but not for lack of permission.
         #expect(await kind(as: permission.role) != .notAllowed)
     }
 

@@ -86,6 +86,7 @@ import Vocabulary
         try await shop.makeJob("billing/a", ["shell": "true", "secrets": ["BANK": "secret:bank"]])
         let own: Value = ["secrets": ["DB": "secret:billing/db", "F": "file:/etc/rota/secrets/f"]]
         #expect(await refusalOfPatching("billing/a", own, as: appEditor) == "")
+        // Only names that begin with `billing/` belong to the app; `billing` itself does not.
         for name in ["hr", "billing"] {
             let other: Value = ["secrets": ["X": .string("secret:\(name)")]]
             #expect(
@@ -139,6 +140,7 @@ import Vocabulary
     func `is restricted in the same way by every kind of edit`(spec: Value) async throws {
         let operations = shop.operations
         let name = "billing/y"
+        // Version 1 has the forbidden spec, so that the rollback below would restore it.
         try await shop.makeJob(name, spec)
         _ = try await operations.jobs.replace(
             name,
@@ -207,6 +209,7 @@ import Vocabulary
                 )
             )
         }
+        // A declaration that omits the editor's fields leaves them in place.
         let omitted = try await shop.operations.apps.declare(
             [["name": .string(name)]],
             of: "billing",
@@ -241,6 +244,7 @@ import Vocabulary
 
     @Test func `cannot keep following a job that an editor takes over`() async throws {
         #expect(await refusalOfDeclaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        // The takeover is refused while the app's `listen` would receive the job's results.
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
         let problem = await #expect(throws: Problem.self) {
             try await shop.operations.jobs.replace(
@@ -255,6 +259,7 @@ import Vocabulary
         #expect(await refusalOfPatching("listen", ["after": .null], as: .editor) == "")
         _ = try await shop.operations.manifests.apply(theirs, as: .editor)
         #expect(await refusalOfDeclaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        // The declaration is accepted, but does not restore the `after` that the editor removed.
         let listen = try await shop.operations.editor.job("listen", tenant: "acme").job
         #expect(listen.spec.flow.after.isEmpty)
     }
@@ -274,6 +279,7 @@ import Vocabulary
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         _ = try await operations.jobs.remove("sweep", expecting: .anything, as: .editor)
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
+        // Reusing the name does not give `billing` the old job's run.
         #expect(await refusalOfDeclaring(["sweep": [:]]) == "")
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
     }
@@ -305,6 +311,8 @@ import Vocabulary
     }
 
     /// A new field of jobs fails this, until it is in `AppScope` or named here.
+    ///
+    /// `later` stands for a field that does not exist yet.
     @Test func `is refused every field that is not in the list`() throws {
         func refused(_ caller: Caller) throws -> Set<String> {
             let scope = try #require(AppScope(caller))
@@ -349,6 +357,8 @@ import Vocabulary
                 )
             }.isEmpty
         }
+        // A token of the app needs any role but reader; a token without an app must be an editor's
+        // or higher.
         for role in Role.tokenRoles {
             #expect(await mayWork(role, app: "billing") == (role != .reader))
             #expect(await mayWork(role, app: "hr") == false)

@@ -91,6 +91,7 @@ import Vocabulary
     @Test func `are all that its token can write`() async throws {
         try await shop.makeJob("theirs")
         for (specs, app) in [
+            // A job that is not the app's, a shell task, another app's worker, and another app.
             (["theirs": [:]], "billing"), (["a": ["shell": "id"]], "billing"),
             (["a": ["worker": ["app": "shop"]]], "billing"), (["a": [:]], "shop"),
         ] as [([String: Value], String)] {

@@ -5,7 +5,9 @@ import Vocabulary
 
 @testable import Operations
 
-/// Guards against a way to start a job that goes round the approval before it.
+/// Guards against a way to start a job that bypasses the approval before it.
+///
+/// `refusal` returns why an operation is not allowed, or an empty string if it succeeds.
 @Suite struct `What follows an approval` {
     private let shop: ServiceFixture
     private let ada = Caller(name: "ada", tenant: "acme", role: .operator)
@@ -21,7 +23,7 @@ import Vocabulary
         try await shop.makeJob("announce", ["after": "release", "shell": "true"])
     }
 
-    /// Has a node run what waits of the job `name`, to the end `state`.
+    /// Has a node claim the first pending start of the job `name`, and end the run as `state`.
     @discardableResult
     private func run(_ name: String, to state: RunState) async throws -> RunID {
         let job = try await operations.editor.job(name, tenant: "acme").record
@@ -134,6 +136,7 @@ import Vocabulary
         try await run("sign-off", to: .succeeded)
         let refused = try await run("audit", to: .failed)
         #expect(await refusal { try await operations.repairs.retry(refused, as: bo) } == "")
+        // `audit` waits as the retry, and `release` because `sign-off` has succeeded.
         #expect(await waiting().sorted() == ["audit", "release"])
     }
 

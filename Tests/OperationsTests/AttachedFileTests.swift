@@ -43,6 +43,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // `rota-script` is the script's own name. A name may have 8 components and 255 bytes.
         "", "/etc/passwd", "..", "../x", "a/../../x", "../\u{301}x", ".", "./a", "a//b", "a/",
         "a\0b", "a\nb", "a\u{7F}", "rota-script", "rota-script/a", "1/2/3/4/5/6/7/8/9",
         String(repeating: "é", count: 128),
@@ -105,6 +106,7 @@ import Vocabulary
             }
             #expect(problem?.hint == "Update n2 first")
         }
+        // A job that already had a script can still be paused.
         _ = try await shop.operations.pauses.pause("earlier", as: .editor)
     }
 }

@@ -25,6 +25,7 @@ import Vocabulary
 
     @Test func `hold every skip once, also of a job that has more than a page`() async throws {
         var all: [RunEvent] = []
+        // A job is read 1,000 skips at a time: `a` fills two reads exactly, and `c` exceeds one.
         for (name, count) in [("a", Int64(2_000)), ("b", 3), ("c", 1_001)] {
             let job = try await old.makeJob(name)
             for number in 1...count {
@@ -103,10 +104,12 @@ import Vocabulary
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         try await restore.begin(mark)
+        // Only `a` arrives before the interruption. Then it runs, and a user creates another `b`.
         _ = try await restore.add([objects[0]], from: mark)
         let run = try await new.claim(new.operations.runs.start("a", as: .editor)).grant.run
         let own = try await new.makeJob("b")
         try await restore.begin(mark)
+        // `add` returns the objects that it did not restore because their names are taken.
         #expect(try await restore.add(objects, from: mark) == [own.key])
         #expect(await new.store.run(run)?.state == .open)
         #expect(await new.store.object(own.key) == own)
@@ -126,6 +129,7 @@ import Vocabulary
         try await restore.add(try await backup.ledger(after: ""))
         #expect(try await restore.add(objects, from: mark) == [])
         _ = try await restore.finish(mark.id)
+        // The two versions are the creation and the deletion.
         #expect(try await new.operations.jobs.versions(of: "own", as: .editor).items.count == 2)
         await #expect(throws: Problem.self) {
             try await new.operations.jobs.versions(of: "former", as: .editor)
@@ -155,12 +159,13 @@ import Vocabulary
         let committed = shop.clock.now
         try await restore.begin(mark)
         _ = try await restore.add(objects, from: mark)
-        // As if the master had died right after the commit.
+        // Remove the notes of dropped work, as if the master had died before it wrote them.
         let notes = try await shop.store.ledger(under: LedgerKind.droppedWork.prefix)
         try await shop.store.post(notes.map { .remove($0.key) })
         shop.clock.advance(by: .seconds(7_200))
         _ = try await restore.add(objects, from: mark)
         _ = try await restore.finish(mark.id)
+        // The range ends at the first commit, not at the repetition two hours later.
         let times = Reasons.overdue.droppedTimes("a", mark.createdAt, committed)
         let listed = try await shop.operations.backups.droppedWork().values.map(\.text)
         #expect(listed == [Reasons.overdue.droppedByRestore([times]).text])

@@ -28,6 +28,7 @@ import Vocabulary
         fixture.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) { try await apply("new", spec) }
         #expect(problem?.hint == "Update n2 first")
+        // A channel that has the field already can still be edited, and one without it added.
         try await apply("earlier", spec.with(["rate": 5]))
         try await apply("plain", Self.mail)
     }
@@ -37,6 +38,7 @@ import Vocabulary
         let exposed = await #expect(throws: Problem.self) { try await apply("ops", exposing) }
         #expect(exposed?.errors.first?.detail.contains("would be visible to everyone") == true)
         try await apply("ops", Self.alerts.with(["secret": "zebra"]))
+        // `sealed:hidden` stands for the stored secret, which must not go to a new address.
         let kept = Self.alerts.with(["secret": "sealed:hidden"])
         try await apply("ops", kept)
         await #expect(throws: Problem.self) {

@@ -8,6 +8,10 @@ import Vocabulary
         $0.app = "billing"
     }
 
+    /// The job allows one retry, which a returned attempt does not use up.
+    ///
+    /// Each row has the ends of the attempts, whether the pending start is then cancelled, and the
+    /// resulting state. `unknown` means that nothing is found.
     @Test(
         arguments: [
             ([], false, "waiting"), ([], true, "unknown"), ([.succeeded], false, "succeeded"),

@@ -4,6 +4,10 @@ import Vocabulary
 
 @testable import Operations
 
+/// The rules are those of `SpecConflict`.
+///
+/// A new spec applies at once. If the earlier spec is sent again, it wins over the known rivals
+/// until it has not been sent for 100 s. A conflict is listed after ten minutes.
 @Suite struct `A job that one build declares in several ways` {
     private let shop: ServiceFixture
 
@@ -59,6 +63,7 @@ import Vocabulary
     @Test func `follows a rolling deploy, and is not listed`() async throws {
         try await declare([1, 2], minutes: 8)
         #expect(try await listed() == [])
+        // Hour 1 was last declared 60 s before the first of these, and 120 s before the second.
         #expect(try await declare([2], minutes: 3) == [1, 2, 2])
     }
 
@@ -89,6 +94,8 @@ import Vocabulary
     {
         try await declare([1, 2], minutes: 2)
         shop.clock.advance(by: .seconds(300))
+        // Silence during an outage does not count, so hour 1 is kept. That applies to the second
+        // outage only if both hours were declared in between.
         #expect(try await Set(declare(back)) == [1])
         shop.clock.advance(by: .seconds(300))
         #expect(try await declare([2]) == [end])

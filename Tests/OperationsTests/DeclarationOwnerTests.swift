@@ -110,6 +110,7 @@ import Vocabulary
             #expect(try await listed() == [])
             for name in ["a", "b"] {
                 let view = try await declare(specs[name] ?? [:], by: name, beside: ["a", "b"])
+                // `a` declared first and owns the job, so only `b` is told to declare again.
                 #expect((view.repeatMilliseconds != nil) == (name == "b"))
             }
             shop.clock.advance(by: .seconds(60))
@@ -125,6 +126,8 @@ import Vocabulary
     }
 
     @Test func `count as gone only if the nodes can tell`() {
+        // `states` are the reports on the worker; `isPartial` means that a node did not answer.
+        // A worker is gone if a report says it is leaving, or if all nodes answer without it.
         let cases: [(states: [WorkerView.State], isPartial: Bool, isAlive: Bool)] = [
             ([.silent, .idle], false, true), ([.idle, .leaving], true, false),
             ([.silent], false, true), ([], false, false), ([], true, true),
@@ -206,6 +209,7 @@ import Vocabulary
         let new: [String: Value] = ["t2": ["timers": [:]], "e2": [:], "load": ["after": "e2"]]
         try await declare(old, build: 1)
         let uid = try await job("t").record.uid
+        // In the rollback to build 1 the jobs keep their new names, and only the handler changes.
         for build in [2, 1, 2] {
             shop.clock.advance(by: .seconds(20))
             let specs = build == 1 ? old : new
@@ -254,6 +258,9 @@ import Vocabulary
     }
 
     /// A newer worker has `handler`; after `wait` seconds build 1 declares, and `build` wins.
+    ///
+    /// For 15 seconds after build 2 has declared, its own worker may not be known yet, so it counts
+    /// as alive. Other tests wait 20 seconds before a rollback for the same reason.
     @Test(arguments: [("j", 20, 2), ("web", 5, 2), ("web", 20, 1)])
     func `take over a job that no newer worker runs`(
         handler: String,
@@ -299,6 +306,7 @@ import Vocabulary
         }
         #expect(try await warnings() == ["rename-leaves-records", "rename-extends-policy"])
         #expect(try await warnings() == [])
+        // Applying the original policy again takes the new name out of it.
         _ = try await shop.operations.manifests.apply([policy], as: .editor)
         #expect(try await warnings() == ["rename-leaves-policy"])
     }
@@ -338,6 +346,7 @@ import Vocabulary
         #expect(try await job("a").record.uid != job("b").record.uid)
     }
 
+    /// The former names are no list, include a number, or include a job that is still declared.
     @Test(arguments: ["a", ["a", 1], ["a", "k"]] as [Value])
     func `keep the old job if its former names are invalid`(formerly: Value) async throws {
         try await declare(["a": [:], "k": [:]], build: 1)

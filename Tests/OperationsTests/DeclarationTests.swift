@@ -6,6 +6,10 @@ import Vocabulary
 
 @testable import Operations
 
+/// Each letter is a job, so `("ab", 1)` is a process of build 1 that declares `a` and `b`.
+///
+/// Build 0 means that the app has no build numbers. The set of jobs of another build, or of build
+/// 0, expires when no process has declared it for three minutes.
 @Suite struct `The processes of one app` {
     /// The jobs that a process declares, by their letters, and its build.
     private typealias Process = (jobs: String, build: Int)
@@ -97,6 +101,7 @@ import Vocabulary
 
     @Test func `pause at once what the next build of the same process drops`() async throws {
         try await declareInTurn(("ab", 1), ("c", 1))
+        // "ad" shares a job with "ab", so it counts as the next build of the same process.
         #expect(try await declareInTurn(("ad", 2), ("ab", 1)) == "b")
         #expect(try await declareInTurn(("ad", 2), ("c", 2), minutes: 5) == "b")
         // A rollback.
@@ -138,6 +143,7 @@ import Vocabulary
     @Test func `continue from the records of a node that did not track sets`() async throws {
         try await declareInTurn(("ab", 1))
         try await Ledger(shop.store).post([.remove("worker-sets/acme billing")])
+        // The jobs that are in no set are adopted as one set of build 1.
         #expect(try await declareInTurn(("c", 1), minutes: 5) == "")
         #expect(try await declareInTurn(("a", 2), ("c", 2)) == "b")
     }

@@ -5,6 +5,7 @@ import Operations
 import Testing
 import Vocabulary
 
+/// A stored body, a commit and a graph may each have 16 MiB, and an unpaged read of jobs 32 MiB.
 @Suite struct `The size limit of an edit` {
     private let shop: ServiceFixture
     private var operations: Operations { shop.operations }
@@ -53,7 +54,7 @@ import Vocabulary
         #expect(
             await shop.store.object(ObjectKey(tenant: "acme", kind: .job, name: "c")) == nil
         )
-        // One object by itself always fits.
+        // One object by itself always fits. That makes `b` small, so it can then be pruned.
         #expect(await refusal([manifest("b")]) == nil)
         #expect(await refusal([manifest("c")], pruning: [.job]) == nil)
     }
@@ -96,6 +97,7 @@ import Vocabulary
         #expect(
             problem?.kind == .tooLarge && problem?.detail.contains("by the after field") == true
         )
+        // The oversized graph can still be shown without `b`, and its jobs can be paused.
         #expect(try await operations.runs.graph(around: "a", as: .editor).order == ["a"])
         _ = try await operations.pauses.pause("a", reason: "too large", as: .editor)
         #expect(try await shop.pause(of: "a")?.reason == "too large")
@@ -140,6 +142,7 @@ import Vocabulary
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
         for name in ["c", "d"] { try await shop.makeJob(name) }
         let found = try await operations.editor.firstJobs(in: "acme") { _, _ in true }
+        // `a` and `b` use up the limit, and the first job beyond it is still included.
         #expect(found.jobs.map(\.record.key.name) == ["a", "b", "c"])
         #expect(!found.fits)
     }
@@ -162,6 +165,7 @@ import Vocabulary
         try await shop.makeJob("b", ["shell": "true", "after": "a"])
         let after = try await operations.editor.job("a", tenant: "acme").job
         #expect(after.spec == before.spec && Array(after.links.followers.keys) == ["b"])
+        // The graph's copy of the job has an empty task and no parameters.
         let held = try await operations.runs.graph(around: "b", as: .editor).members["a"]?.job.spec
         #expect(held?.task == .shell(ShellTask(command: "")) && held?.flow.parameters == [:])
     }

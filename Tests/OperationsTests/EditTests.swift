@@ -11,6 +11,7 @@ import Vocabulary
         let operations = fixture.operations
         let first = try await fixture.makeJob("a").version
         func replace(_ expectation: ObjectExpectation) async throws -> WrittenObject {
+            // Another edit pauses the job after `replace` has read it, and before it writes.
             fixture.clock.interrupt {
                 _ = try? await operations.pauses.pause("a", reason: "moving", as: .editor)
             }
@@ -62,6 +63,7 @@ import Vocabulary
     @Test func `change nothing in a dry run, but are still validated`() async throws {
         let fixture = try ServiceFixture()
         let made = try await fixture.makeJob("a")
+        // A dry run must send the nodes no further notification.
         let words = fixture.fleet.notifications
         let tried = try await fixture.operations.pauses.pause(
             "a",

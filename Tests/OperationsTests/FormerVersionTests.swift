@@ -34,6 +34,7 @@ private final class VersionStore: Sendable {
         for _ in 0..<100 {
             let part = try await versions.newest(before: shown.last ?? end, limit: limit)
             let numbers = part.documents.compactMap { $0["version"]?.integer }
+            // Unless it is the last, a page includes one older version, which the next page shows.
             shown += numbers.dropFirst(part.isAll ? 0 : 1).reversed()
             if part.isAll { break }
         }
@@ -46,6 +47,7 @@ private final class VersionStore: Sendable {
         let store = try await VersionStore(Array(1...50))
         #expect(try await store.listed(before: 51, limit: 1) == (1...50).reversed())
         let read = store.entriesRead.load(ordering: .relaxed)
+        // Each page reads the job's oldest version, and then two versions.
         #expect(read <= 3 * 50)
     }
 

@@ -32,6 +32,9 @@ import Vocabulary
         )
     }
 
+    /// Valid headers for `body`, signed `age` seconds ago.
+    ///
+    /// Where the scheme allows several signatures, a wrong one precedes the right one.
     private func headers(
         _ scheme: HookSpec.Scheme,
         age: Int64 = 0
@@ -104,6 +107,7 @@ import Vocabulary
     @Test func `is named by what its scheme signs`() throws {
         #expect(try timer(hook(.stripe), spec)?.key == "evt_1")
         #expect(try timer(hook(.standard), spec, headers: headers(.standard))?.key == "m1")
+        // GitHub signs only the body, so its delivery header must not affect the key.
         let first = try timer(hook(.github), spec, headers: [("X-GitHub-Delivery", "1")])
         #expect(
             try first?.key
@@ -120,11 +124,13 @@ import Vocabulary
         var hook = hook(.github)
         var spec = spec
         spec.flow.parameters = ["n": JobParameter()]
+        // Selectors are JSON pointers, in which `~1` stands for a slash.
         hook.parameters = ["n": try #require(HookSelector("/commits/0/a~1b"))]
         hook.only = [try #require(HookSelector("/ref")): ["refs/heads/main"]]
         #expect(try timer(hook, spec)?.data.parameters == ["n": "7"])
         #expect(try timer(hook, spec, body: #"{"ref":"other"}"#) == nil)
         #expect(try timer(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
+        // The first body is not valid JSON, and the second lacks the parameter's value.
         #expect(throws: Problem.self) { try timer(hook, spec, body: "payload=%7B") }
         #expect(throws: Problem.self) {
             try timer(hook, spec, body: #"{"ref":"refs/heads/main"}"#)
@@ -139,6 +145,7 @@ import Vocabulary
         #expect(try timer(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
     }
 
+    /// The limit is 1 MiB, or 64 KiB for a body that is passed on while release 0.3.0 has members.
     @Test(arguments: [(true, true, 1 << 16), (true, false, 1 << 20), (false, true, 1 << 20)])
     func `has a limit on its body`(passesBody: Bool, hasOldMembers: Bool, limit: Int) throws {
         let hook = modified(hook(.github)) { $0.passesBody = passesBody }
@@ -152,6 +159,8 @@ import Vocabulary
     }
 
     /// Two deliveries have the same `body` and the idempotency keys `ids`, where "" is none.
+    ///
+    /// Without a key, equal bodies are duplicates unless they are empty or the choice is `.keep`.
     @Test(
         arguments: [
             (nil, "", ["", ""], 2), (nil, "x", ["", ""], 1), (nil, "x", ["a", "b"], 2),
@@ -171,6 +180,7 @@ import Vocabulary
             try timer(hook, spec, body: body, headers: [("Idempotency-Key", $0)])?.key
         }
         #expect(Set(keys).count == starts)
+        // Evaluating one delivery twice gives the same key, even without a body or a header.
         let one = HookDelivery(headers: [], body: Array(body.utf8))
         #expect(one.evaluate(by: hook, of: spec) == one.evaluate(by: hook, of: spec))
     }
@@ -200,6 +210,7 @@ import Vocabulary
         var hook = hook(.github)
         hook.onlyMatching = [try #require(HookSelector("/ref")): ["other", pattern]]
         #expect(try (timer(hook, spec) != nil) == isAccepted)
+        // Under `only`, the same values are compared literally.
         (hook.only, hook.onlyMatching) = (hook.onlyMatching, [:])
         #expect(try (timer(hook, spec) != nil) == (pattern == "refs/heads/main"))
     }

@@ -82,15 +82,18 @@ import Vocabulary
         let (code, key) = await send(body)
         #expect(code == "hook-value-missing")
         #expect(try await change(.retry, key) == .refused)
+        // An authentic request that is refused is kept as a failed timer.
         #expect(try await states() == [.failed: 1])
         try await Self.apply(["key": "/id"], in: shop)
         if isResentFirst { #expect(await send(body) == ("accepted", "e1")) }
         #expect(
             try await change(.retry, key, requestToken: 7) == (isResentFirst ? .kept : .retried)
         )
+        // The same token marks this as a repetition of the retry above.
         #expect(try await change(.retry, key, requestToken: 7) == .retried)
         #expect(try await change(.rerun, key) == .refused)
         #expect(await send(body) == ("repeated", "e1"))
+        // The timer `e1` waits, and the one that kept the refused request is cancelled.
         #expect(try await states() == [.waiting: 1, .cancelled: 1])
         let started = try await operations.timers.timer("e1", of: "a", as: .editor)
         #expect(started.plan.data.payload == String(body))
@@ -160,6 +163,7 @@ import Vocabulary
     @Test(arguments: ["", "body"])
     func `keeps calls that may repeat one of an old release`(body: String) async throws {
         try await Self.apply([:], in: shop)
+        // Release 0.3.0 keyed a delivery by its body's hash, and stored no `Idempotency-Key`.
         let old = TimerChange(
             .set(TimerSetting(.after(.zero), requestToken: 0)),
             TimerKey(Hashing.sha256(Array(body.utf8)).hexadecimal)
@@ -169,6 +173,7 @@ import Vocabulary
         for result in ["accepted", "repeated"] {
             for id in ["new", "old"] { #expect(await send(body.utf8, id: id) == (result, id)) }
         }
+        // Either call may repeat that delivery, so both are kept as failed timers.
         #expect(try await states() == [.waiting: 1, .failed: 2])
         let kept = try await operations.timers.timer("new", of: "a", as: .editor)
         #expect(kept.mayHaveCompleted && kept.failure?.matches("before the upgrade") == true)
@@ -178,6 +183,7 @@ import Vocabulary
         #expect(try await change(.cancel, "old") == .cancelled)
         for id in ["new", "old"] { #expect(await send(body.utf8, id: id) == ("repeated", id)) }
         #expect(await send("another".utf8, id: "third").result == "accepted")
+        // The old release's timer, `new` and `third` are waiting.
         #expect(try await states() == [.waiting: 3, .cancelled: 1])
     }
 
@@ -210,6 +216,7 @@ import Vocabulary
     @Test func `has an edit checked against the timers behind large ones`() async throws {
         try await Self.apply([:], with: ["parameters": ["n": ["default": "1"]]], in: shop)
         let body = [UInt8](repeating: UInt8(ascii: "x"), count: 1 << 20)
+        // These bodies fill more than one page of timers, so `last` is on a later page.
         for number in 0..<14 { #expect(await send(body, id: "\(number)").result == "accepted") }
         var item = TimerItem(.set, "last")
         item.request.delay = .seconds(60)
@@ -222,6 +229,7 @@ import Vocabulary
         #expect(problem?.reason.code == "timer-would-fail")
     }
 
+    /// `pieces` is the body's size in MiB; the limit is 1 MiB, so one piece is not oversized.
     @Test(arguments: [("the right one", 2, 1), ("a guess", 2, 0), ("the right one", 1, 0)])
     func `reports an oversized body only if it is authentic, while others are arriving`(
         secret: String,
@@ -249,6 +257,7 @@ import Vocabulary
         let code = String(repeating: "a", count: 64)
         let now = operations.editor.clock.now.unixSeconds
         let valid = "t=\(now),v1=\(code)"
+        // The invalid ones are missing, too short, and 15 minutes old.
         let signatures = ["", "t=\(now),v1=a", "t=\(now - 900),v1=\(code)", valid]
         for signature in signatures {
             let head = HookDelivery(headers: [("Stripe-Signature", signature)], body: [])
@@ -276,11 +285,13 @@ import Vocabulary
     @Test func `has a bounded log, which is removed with the job`() async throws {
         for number in 0..<60 { _ = await send(#"{"wrong":\#(number)}"#.utf8) }
         for _ in 0..<60 { _ = await send([], token: "a guess") }
+        // Unverified requests are not saved until the next flush.
         #expect(try await operations.deliveries.log(of: job.uid).counts == [.accepted: 60])
         try await operations.deliveries.flushAll()
         try await operations.deliveries.prune()
         let log = try await operations.deliveries.log(of: job.uid)
         #expect(log.counts == [.accepted: 60, .unverified: 60])
+        // The log keeps 50 entries of each result, and equal requests in a row share one.
         #expect(log.entries.mapValues(\.count) == [.accepted: 50, .unverified: 1])
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
         try await operations.deliveries.prune()

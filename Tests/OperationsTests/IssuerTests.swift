@@ -32,6 +32,7 @@ import Vocabulary
         try await ledger.post(LedgerWrite.replace(key, try await ledger.value(key), by: old))
     }
 
+    /// Sets the role of ada in `tenant` as a cluster admin; the tenant `*` means her cluster role.
     private func setRole(_ role: Value, in tenant: String) async throws -> ChangedUser {
         let name = tenant == "*" ? "acme" : tenant
         let caller = Caller(name: "root", tenant: name, role: .admin, clusterRole: .admin)
@@ -112,6 +113,8 @@ import Vocabulary
 
     @Test func `from 0.2.0 is revoked when its user gains rights in other tenants`() async throws {
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: root)
+        // The steps build on each other. The login ends when a role outside acme grants more than
+        // ada had. A lower role does not, nor does one that her cluster role already covers.
         let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
             ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),
             ("reader", "bank", false), ("reader", "*", true), ("admin", "*", true),

@@ -24,6 +24,7 @@ import Vocabulary
         ])
     }
 
+    /// The spec of a job that sends `body` in a POST request.
     private func posting(_ body: String) -> Value {
         ["http": ["url": "https://pay.example/", "method": "POST", "body": .string(body)]]
     }
@@ -144,6 +145,8 @@ import Vocabulary
             }
             #expect(problem?.hint == "Update n2 first")
         }
+        // Docker's own {{json …}} syntax is allowed, and so is pausing a job that already has one
+        // of the new names.
         try await shop.makeJob("inspect", ["shell": "docker inspect --format '{{json .node}}'"])
         _ = try await shop.operations.pauses.pause("earlier", as: .editor)
     }

@@ -38,6 +38,7 @@ import Vocabulary
         let options = BackfillOptions(from: ServiceFixture.start, to: shop.clock.now)
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         try await shop.runNext(.succeeded)
+        // These are more edits than the job's history can hold.
         for edit in 0...JobSpec.eraLimit + 1 {
             shop.clock.advance(by: .seconds(60))
             let patch: Value = ["jitter": .string("\(50 + edit)m")]

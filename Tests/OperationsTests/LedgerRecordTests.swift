@@ -43,6 +43,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             {"epoch":3,"commit":"7","node":1,"paces":[],"read":1,"turn":"u","more":1}
             """#
         for stored in [least, odd, "", "[]"] { #expect(notifier(stored) == least) }
+        // A row has the stored epoch and the one that is read, which is clamped to 32 bits.
         for (epoch, read) in [("null", 0), ("-1", 0), ("5000000000", UInt32.max)] {
             let record = NotifierRecord(Array(#"{"commit":7,"epoch":\#(epoch)}"#.utf8))
             #expect(record.checkpoint.position == EventPosition(epoch: read, commit: 7))
@@ -83,6 +84,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             ["id": .string("\(number)"), "created": .of(second(1)), "expires": .of(second(2))]
         }
         let login = Login(["sessions": .array(passes)], at: .epoch)
+        // The limit applies when the login is written, which drops the first session.
         #expect(login.sessions.count == 21)
         #expect(login.value.items("sessions").map { $0.text("id") } == (1...20).map { "\($0)" })
     }
@@ -117,6 +119,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(text(state.value) == "{}")
         #expect(PingState(["ended": 1, "down": "true", "rid": 2, "more": 1]) == state)
         _ = state.record(.failure("why"), id: "a", body: "", at: second(1))
+        // `last` has the id of the last end ping, and whether it reported success.
         let failed = #"{"down":true,"ended":"1970-01-01T00:00:01Z","last":"a false"}"#
         #expect(text(state.value) == failed)
         #expect(PingState(try parsed(failed)) == state)

@@ -58,6 +58,7 @@ import Vocabulary
             pruning: [.job],
             as: .editor
         )
+        // b is updated because `makeJob` gave it another schedule.
         #expect(actions(applied) == ["b: update", "a: delete"])
     }
 }

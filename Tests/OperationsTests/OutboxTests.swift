@@ -39,6 +39,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The number is the expected due time, in seconds after the start of 2030.
             ([.due: "2030-01-01 02:00:00.000001+02"], 0), ([.due: "2030-01-01 00:00:00.000Z"], 0),
             ([.delay: "1800"], 1_800), ([.delay: "1.0e3", .payload: "null"], 1_000),
         ] as [([OutboxRow.Column: String], Int64)]
@@ -148,6 +149,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The outbox's app is its name up to the last slash. Both jobs have workers of `Shop`.
         ("team/shop/outbox", "team/bank/mail", false), ("shop/outbox", "invoice", true),
     ])
     func `find an app whose name has a slash or a capital`(
@@ -171,6 +173,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each of these is refused in an outbox job, with one error that names the field.
             ["schedule": "@hourly"], ["overlap": "allow"], ["overlap": "forbid"], ["shards": 2],
             ["timers": [:]],
             ["timeout": "5s"],

@@ -6,6 +6,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Saving a pasted script` {
+    /// An old member runs every command with `/bin/sh`, so `#!/bin/sh` needs no warning.
     @Test(arguments: [("bash", true, true), ("bash", false, false), ("sh", true, false)])
     func `warns of members that ignore its first line`(
         shell: String,

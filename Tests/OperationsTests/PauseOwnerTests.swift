@@ -73,6 +73,7 @@ import Vocabulary
         var pause = Pause(all, since: ServiceFixture.start)
         let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))), pause: pause)
         #expect(try JobDocument.decodeBody(JobDocument.encodeBody(job)).pause?.storedParts == all)
+        // Without stored parts, as from an old release, they are parsed from the reason's text.
         pause.storedParts = []
         #expect(pause.parts == all)
     }
@@ -83,6 +84,7 @@ import Vocabulary
             .init(reason: long), .ofWindow("w1", reason: long, until: Self.end, catchesUp: true),
         ]
         let text = Pause(all, since: .epoch).reason
+        // Earlier releases limit a reason to 1,024 bytes.
         #expect(text.utf8.count <= 1_024)
         #expect(Pause(reason: text, since: .epoch).parts.map(\.owner) == all.map(\.owner))
     }

@@ -23,6 +23,8 @@ import Vocabulary
     /// Commits the job `old` as releases up to 0.4.0 did, in a cluster that has had a node.
     init() async throws {
         shop = try ServiceFixture()
+        // The notifier's record shows that a node has run, and the lack of a node profile
+        // shows that its release was older than 0.4.0.
         try await shop.store.post([.put(MessageKeys.notifier, Array("{}".utf8))])
         let editor = shop.operations.editor
         let job = Job(spec: try await editor.spec(Self.spec, tenant: "acme"))
@@ -57,6 +59,7 @@ import Vocabulary
         #expect(try await received(sent) == wanted)
     }
 
+    /// A node profile is the trace of release 0.4.0; the form stays after the profile is pruned.
     @Test func `gets it as it was sent if the cluster has already passed exact payloads`()
         async throws
     {
@@ -126,6 +129,10 @@ import Vocabulary
         #expect(try await shop.store.ledger(under: LedgerKind.payloadForm.prefix).isEmpty)
     }
 
+    /// A row has the release that made the backup, and the payload after the restore.
+    ///
+    /// A backup of 0.3.0 implies the compact form. One of 0.4.0 has no default form, so the new
+    /// cluster's applies. One of this release carries the default form of its own cluster.
     @Test(arguments: [("0.3.0", compact), ("0.4.0", indented), (rotaVersion, compact)])
     func `is restored with the form that it had`(release: String, wanted: String) async throws {
         let new = try ServiceFixture()
@@ -141,7 +148,7 @@ import Vocabulary
         _ = try await restore.add(objects, from: mark)
         _ = try await restore.finish(mark.id)
         #expect(try await received(in: new) == wanted)
-        // A backup must be possible in a store that is full.
+        // The backup has not written the default form, since it must work in a store that is full.
         #expect(try await shop.store.ledger(LedgerKind.payloadDefault.prefix) == nil)
     }
 }

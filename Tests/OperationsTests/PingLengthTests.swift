@@ -4,6 +4,9 @@ import Vocabulary
 @testable import Operations
 
 @Suite struct `The run of a ping` {
+    /// Each case has the end ping's id and time in seconds, and the expected duration.
+    ///
+    /// An end is paired with the start `a` if it has that id or none, and comes within three days.
     @Test(
         arguments: [("a", 4_200, "1h10m"), ("b", 4_200, nil), ("", 400_000, nil)]
             as [(String, Int64, String?)]

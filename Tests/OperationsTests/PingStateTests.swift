@@ -43,6 +43,7 @@ import Vocabulary
         // The period of 24 hours and the grace count from the last ping, or from a pause's end.
         #expect(!isDown(26) && isDown(26.1))
         #expect(!isDown(55, pausedUntil: 30) && isDown(55.1, pausedUntil: 30))
+        // A failure has been reported, so the silence after it is not reported again.
         ping(.failure("down"), 27)
         #expect(!isDown(999))
     }

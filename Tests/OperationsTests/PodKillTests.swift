@@ -13,9 +13,10 @@ import Vocabulary
         let run = try await shop.claim(shop.operations.runs.start("a", as: .editor)).grant.run
         let session = try await shop.operations.runs.run(run, of: .editor).session
         var profile = NodeProfile.blank
+        // The node reports a Pod as stuck on the machine rack-7: that of this run, or of another.
         profile.stuckPods = [isStuck ? run.text : "another": "rack-7"]
         try await shop.store.post([profile.write(for: session)])
-        // The run is killed three times, 45 seconds apart.
+        // The run is killed three times, 45 s apart. From 30 s after the first, a kill may end it.
         for state in [.open, end, end] {
             #expect(try await shop.operations.runs.kill(run, as: .editor).state == state)
             shop.clock.advance(by: .seconds(45))

@@ -19,7 +19,7 @@ extension ServiceFixture {
         _ = try await operations.manifests.apply([manifest], as: admin)
     }
 
-    /// Adds one thing that `quota` counts; `false` if runs or timers use it.
+    /// Adds one thing that `quota` counts; returns `false` for the quotas of runs and timers.
     fileprivate func add(_ name: String, under quota: Quota) async throws -> Bool {
         switch quota {
         case .running, .starts, .timers: return false
@@ -145,7 +145,7 @@ extension ServiceFixture {
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
         try await operations.tenants.update(["quotas": ["jobs": 9]], as: admin)
         let now = fixture.clock.now
-        // One value has the fields of all five kinds. It fills all places but the last.
+        // This value is valid for all five kinds. Copies of it leave room for exactly one more.
         let times = #""seen":"\#(now)","heard":"\#(now)""#
         let end = #""until":"2030-01-01T00:00:00Z""#
         let value = #"{"tenant":"acme",\#(times),\#(end),"plan":{"jobs":[],\#(end)}}"#
@@ -196,6 +196,7 @@ extension ServiceFixture {
         try await add("last", as: admin)
         let problem = await #expect(throws: Problem.self) { try await add("more", as: admin) }
         #expect(problem?.kind == .quota)
+        // Another tenant has its own limit.
         try await add("more", as: .stranger)
     }
 
@@ -212,6 +213,7 @@ extension ServiceFixture {
         try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
         try await declare("gone")
         fixture.clock.advance(by: .seconds(86_400))
+        // With busy and gone, these apps reach the limit. Only gone can give up its place.
         let heard = Array(#"{"heard":"\#(fixture.clock.now)"}"#.utf8)
         try await fixture.store.post(
             (2..<TenantLimit.apps.count).map {
@@ -318,7 +320,7 @@ extension ServiceFixture {
             try await operations.messages.notifierIncidents(of: tenant).map(\.tenant)
         }
         #expect(try await concerned("acme") == [])
-        fixture.clock.advance(by: .seconds(31))
+        fixture.clock.advance(by: .seconds(31))  // The notifier counts as stalled after 30 s.
         #expect(try await concerned("acme") == [nil])
         var record = NotifierRecord(nil)
         record.node = "n1"
@@ -328,6 +330,7 @@ extension ServiceFixture {
         #expect(try await concerned("acme") == [])
         #expect(try await concerned(nil) == ["other"])
         fixture.clock.advance(by: .seconds(3_600))
+        // After an hour the failure is no longer shown, and the notifier is stalled again.
         #expect(try await concerned("other") == [nil])
         // A notifier of release 0.2.0 does not say when it has worked.
         try await fixture.store.post([.put(MessageKeys.notifier, Array(#"{"node":"n1"}"#.utf8))])

@@ -25,6 +25,7 @@ import Vocabulary
         let deletion = Editor.delete(pool, expecting: .version(pool.version))
         let job: Value = ["name": "late", "spec": ["shell": "true", "pool": "db"]]
         let problem = await #expect(throws: Problem.self) {
+            // The commit creates a job in the pool and reports a conflict; the retry finds the job.
             try await operations.editor.linking([deletion], in: "acme") { _, _ in
                 _ = try await operations.manifests.apply([job], as: .editor)
                 throw Problem.concurrentChange
@@ -39,6 +40,7 @@ import Vocabulary
             "type": "http", "url": "file:/etc/rota/secrets/u", "headers": ["Host": "{{to}}"],
         ]
         let key = ObjectKey(tenant: "acme", kind: .channel, name: "old")
+        // Store the channel directly, since validation refuses a `Host` header with a variable.
         let edit = ObjectEdit(
             key: key,
             expecting: .absent,

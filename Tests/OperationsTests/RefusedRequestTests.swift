@@ -36,6 +36,7 @@ import Vocabulary
 
     @Test func `count once although the store's answer was lost`() async throws {
         refuse(.ping, for: "a")
+        // This writes the batch without marking it as saved, as if the response were lost.
         try await operations.rejections.save(operations.rejectionTally.pendingBatches())
         refuse(.ping, for: "a")
         for _ in 1...3 { try await operations.rejections.saveRefusals() }
@@ -54,9 +55,11 @@ import Vocabulary
         shop.clock.advance(by: .seconds(8 * 86_400))
         #expect(try await kept() == [.webhook, .ping, .declaration])
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
+        // A refused declaration belongs to the app, and so outlives the job.
         #expect(try await kept() == [.declaration])
     }
 
+    /// After a refusal, build 1 is declared again or the newer build 2 is accepted.
     @Test(arguments: [(1, 1), (2, 0)])
     func `are not saved once newer code is accepted`(build: Int, listed: Int) async throws {
         func declare(_ build: Int) async throws {

@@ -27,6 +27,7 @@ import Vocabulary
     @Test(arguments: [
         ("{{after.a.rows}}", "{{after.b.rows}}"),
         ("a {{ json.after.a.rows }}!", "a {{json.after.b.rows}}!"),
+        // This is a result of the job `a.x`, which is not renamed.
         ("{{after.a.x.rows}}", "{{after.a.x.rows}}"),
     ])
     func `rewrites the templates of followers`(old: String, new: String) async throws {
@@ -92,6 +93,7 @@ import Vocabulary
     }
 
     @Test func `warns in a trial of what stays with the old name`() async throws {
+        // Timer requests have the job's name in their URL, which causes the first warning.
         let before = try await shop.makeJob("a", ["shell": "true", "timers": [:]])
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a*"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
@@ -114,6 +116,7 @@ import Vocabulary
         return policy
     }
 
+    /// The policy's `jobs` gain `b` only if they select `a` but would not select `b`.
     @Test(arguments: [(["a"], ["a", "b"]), (["a*"], ["a*", "b"]), (["*"], ["*"]), (["x"], ["x"])])
     func `keeps the job in its policies`(before: [String], after: [String]) async throws {
         try await shop.makeJob("a")
@@ -128,6 +131,7 @@ import Vocabulary
     @Test(arguments: ["in a set", "in the apply", "full"])
     func `is refused if a policy cannot follow`(cause: String) async throws {
         try await shop.makeJob("a")
+        // A policy lists at most 50 patterns, so with `a` these leave no room for `b`.
         let others = cause == "full" ? (1..<50).map { "x\($0)" } : []
         let policy = try await addPolicy(["a"] + others, in: cause == "in a set" ? "git" : nil)
         let manifests = [manifest("b", from: "a")] + (cause == "in the apply" ? [policy] : [])
@@ -226,6 +230,7 @@ import Vocabulary
                 try await operations.manifests.apply([renaming, rival], as: .editor)
             }
         }
+        // The first apply renames the job, and the second changes nothing.
         for diff in [["name: a → b"], []] {
             let applied = try await operations.manifests.apply(
                 [renaming],

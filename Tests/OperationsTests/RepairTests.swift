@@ -32,6 +32,7 @@ import Vocabulary
         _ = try await operations.runs.start("sign-off", as: bo)
         let refused = try await shop.runNext(.failed)
         var options = MarkOptions(.succeeded)
+        // Marking `release` as done would start `announce` without the approval of `ada`.
         options.job = "release"
         #expect(
             await refusal { try await operations.repairs.mark(refused, options, as: bo) }.contains(
@@ -53,6 +54,7 @@ import Vocabulary
         )
         _ = try await operations.runs.start("build", as: bo)
         let first = try await shop.runNext(.succeeded)
+        // `release` runs although `tests` fails, so a retry would repeat it under the old approval.
         while let name = await shop.waiting().first?.name.name {
             try await shop.runNext(name == "tests" ? .failed : .succeeded)
         }

@@ -113,6 +113,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The columns are `from` and `to` in seconds from now, `limit` (1 to 10,000),
+            // and the field that is refused.
             (-10, -20, nil, "#/to"), (-10, 10, nil, "#/to"), (-10, 0, 0, "#/limit"),
             (-10, 0, 10_001, "#/limit"),
         ] as [(Int64, Int64, Int?, String)]

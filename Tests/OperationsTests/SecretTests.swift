@@ -45,6 +45,7 @@ extension ServiceFixture {
         #expect(try await value() == "hunter3")
         let record = try await record()
         #expect(ObjectDocument.value(of: record)["spec"] == ["description": "Shop"])
+        // Both the creation and the update are audited, without their values.
         let audit = await fixture.store.ledger(in: LedgerRange(under: ""), limit: 100)
             .map { String(decoding: $0.value, as: UTF8.self) }
         #expect(
@@ -90,6 +91,7 @@ extension ServiceFixture {
     @Test(
         arguments: [
             "", "4711\u{0}", 4711, ["4711"],
+            // This is one byte more than 64 KiB.
             .string("4711" + String(repeating: "x", count: 65_533)),
         ] as [Value]
     )
@@ -151,6 +153,8 @@ extension ServiceFixture {
     }
 
     /// The values that a node would give a job of `tenant` which names `db`.
+    ///
+    /// It is empty if the secret is missing, and `nil` if the node may not claim the job now.
     private func given(in tenant: String, renewKeys: () -> Void = {}) async -> [String: String]? {
         var spec = JobSpec(task: .shell(ShellTask(command: "true")))
         spec.secrets = ["DB": .stored("db")]

@@ -15,7 +15,7 @@ import Vocabulary
 
 /// The operations under test, with their store, clock and nodes.
 final class ServiceFixture: Sendable {
-    static let start = Instant(unixSeconds: 1_767_225_600)
+    static let start = Instant(unixSeconds: 1_767_225_600)  // 2026-01-01T00:00:00Z
 
     let store: InMemoryLeaseStore
     let replica: Replica
@@ -42,7 +42,7 @@ final class ServiceFixture: Sendable {
         (self.folder, self.store) = (folder, store)
     }
 
-    /// Makes a job and answers it.
+    /// Creates a job and returns its record.
     @discardableResult
     func makeJob(
         _ name: String,
@@ -55,7 +55,7 @@ final class ServiceFixture: Sendable {
         try await operations.editor.job(name, tenant: Caller.editor.tenant).job.pause
     }
 
-    /// Lets a node claim a start that waits; each call needs another `name` for it.
+    /// Claims a pending start in a new session; each call needs a different node `name`.
     func claim(
         _ pendingStart: PendingStart,
         by name: String = "n1"
@@ -77,7 +77,7 @@ final class ServiceFixture: Sendable {
         return (grant, session)
     }
 
-    /// Lets a node record that a pause has taken out all that was due for `name` until now.
+    /// Records all of the job's scheduled times until now as skipped because of a pause.
     func skipUntilNow(_ name: String) async throws {
         let node = NodeIdentity(name: NodeName("n9"), bootID: "b", processID: 1, address: "")
         let session = try await store.openSession(node, term: .seconds(60))
@@ -168,7 +168,7 @@ final class StoppedClock: EditTime {
 
     func requireAccurateClock() {}
 
-    /// Has the next edit wait for `work`, when it has read what there is.
+    /// Runs `work` once, when the next edit asks for its timestamp.
     func interrupt(with work: @escaping @Sendable () async -> Void) {
         interruption.withLock { $0 = work }
     }
@@ -180,6 +180,7 @@ final class ListeningFleet: Fleet {
     /// The members of release 0.2.0.
     let outdated = Mutex<[NodeName]>([])
 
+    /// Runs once, after the next announcement of starts.
     let afterNextStarts = Mutex<(@Sendable () async -> Void)?>(nil)
     let removed = Mutex<Set<NodeName>>([])
     let keys = Mutex(Vault(.random()))

@@ -6,6 +6,11 @@ import Testing
 import Vocabulary
 
 @Suite struct `A patch to a field in short form` {
+    /// Each row has a field of job "c" below, a patch for it, and the resulting value.
+    ///
+    /// `retries: 3` is short for `limit: 3`, and `shell: date` for `command: date`; patches merge
+    /// into these, except that `argv` or `script` replaces the command. A patch replaces the short
+    /// form of `after`, unless it contains `null`, which removes single names.
     @Test(
         arguments: [
             ("retries", ["backoff": "5s"], ["limit": 3, "backoff": "5s"]),

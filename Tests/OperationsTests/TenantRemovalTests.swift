@@ -282,6 +282,8 @@ extension ServiceFixture {
     @Test(arguments: ObjectKind.allCases.filter { $0.owner != .cluster })
     func `notices what somebody adds meanwhile`(kind: ObjectKind) async throws {
         try await operations.tenants.update([:], as: acme.admin)
+        // The addition happens after the removal has read what the tenant has. A supporting object
+        // is removed with the tenant, and any other kind blocks the removal.
         shop.clock.interrupt { [acme] in try? await acme.add(kind) }
         let isRemoved = (try? await operations.tenants.removeTenant(as: acme.admin)) != nil
         #expect(isRemoved == (kind.owner == .tenantSupporting))
@@ -320,6 +322,7 @@ extension ServiceFixture {
         case "the same request": try await operations.tenants.removeTenant(as: acme.admin)
         default:
             try await acme.add(ObjectKind.template)
+            // Only the entry that marks the new tenant's addition is left.
             expected = [LedgerKind.addition.key("acme")]
         }
         #expect(try await shop.entries().keys.sorted() == expected)
@@ -331,6 +334,7 @@ extension ServiceFixture {
         let begun = try #require(await Ledger(shop.store).value(LedgerKind.removal.key("acme")))
         try await acme.addEverything()
         let entries = try await shop.entries()
+        // The slow master resumes the old removal after a new tenant has taken the name.
         try await TenantSweep(tenancy: operations.editor.tenancy, tenant: "acme", begun: begun)
             .run()
         #expect(try await shop.entries() == entries)
@@ -374,7 +378,9 @@ extension ServiceFixture {
         await #expect(throws: Problem.self) {
             try await operations.jobs.versions(of: "old", as: newcomer)
         }
+        // The two versions are the job's creation and its deletion.
         #expect(try await operations.jobs.versions(of: "new", as: newcomer).items.count == 2)
+        // Only an admin of the cluster still sees the entries of the former tenant.
         for (caller, subjects) in [(newcomer, ["new"]), (acme.admin, ["acme", "new", "old"])] {
             let page = try await operations.auditLog.list(AuditFilter(), as: caller)
             #expect(Set(page.items.map(\.entry.subject)).sorted() == subjects)

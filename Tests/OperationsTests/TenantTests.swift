@@ -16,6 +16,7 @@ import Vocabulary
         }
         let problem = await #expect(throws: Problem.self) { try await fixture.makeJob("more") }
         #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
+        // Even over its quota, a tenant may replace its three jobs by one.
         try await fixture.operations.tenants.update(["quotas": ["jobs": 0]], as: admin)
         _ = try await fixture.operations.manifests.apply(
             [["name": "only", "spec": ["shell": "true"]]],
@@ -62,6 +63,7 @@ import Vocabulary
             ["defaults": ["time_zone": "Asia/Tokyo"]],
             as: admin
         )
+        // The first round creates "new", and the second applies both again.
         for _ in 1...2 {
             for (name, zone) in [("old", "UTC"), ("new", "Asia/Tokyo")] {
                 _ = try await fixture.operations.manifests.apply(
@@ -89,6 +91,7 @@ import Vocabulary
         _ = try await operations.pauses.pause("a", as: .editor)
         _ = try await operations.jobs.rollBack("a", to: "1", as: .editor)
         #expect(
+            // Newest first: the rollback, the pause, the patch and the creation.
             try await operations.jobs.versions(of: "a", as: .editor).items.map {
                 $0.spec?.value["shell"]
             }
@@ -102,8 +105,10 @@ import Vocabulary
         )
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor, .dryRun)
         _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
+        // Version 4 was paused, so the job is recreated with that pause.
         _ = try await operations.jobs.rollBack("a", to: "4", as: .editor)
         #expect(try await fixture.pause(of: "a") != nil)
+        // Read the log backward in pages of 3. The dry run has left no entry.
         var (question, entries) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {

@@ -52,6 +52,7 @@ import Vocabulary
     @Test func `shows a change at the end of a long line`() {
         let start = String(repeating: "中", count: 500)
         let lines = SpecDiff.lines(from: spec([start + "1"]), to: spec([start + "2"]))
+        // The excerpt has up to 100 bytes before the change, which are 33 characters of 3 bytes.
         #expect(lines.last == "shell.script:1: + …\(start.prefix(33))2")
     }
 
@@ -60,6 +61,7 @@ import Vocabulary
         let lines = SpecDiff.lines(from: spec(long), to: spec(Array(other.prefix(200))))
         // The change in size, 40 changed lines, and a note.
         #expect(lines.count == 42 && lines.last == "shell.script: and more")
+        // A line's text is cut at 200 bytes, and follows the field's name and the line number.
         #expect(lines.allSatisfy { $0.utf8.count < 250 })
         #expect(
             SpecDiff.lines(from: ["shell": "true"], to: spec(long))
@@ -69,6 +71,7 @@ import Vocabulary
 
     @Test func `tells files apart by their bytes`() {
         let lines = SpecDiff.lines(
+            // Both texts are é, composed and decomposed, which Swift's strings treat as equal.
             from: ["shell": ["command": "a", "files": ["gone": "x", "text": "\u{E9}"]]],
             to: ["shell": ["command": "b", "files": ["text": "e\u{301}"]]]
         )

@@ -21,6 +21,7 @@ import Vocabulary
         #expect(request.fitsTimer(ofJob: ["shell": "cat", "timers": [:]], at: .epoch) == fits)
     }
 
+    /// Older members cannot read numbers beyond 64 bits, or an unpaired surrogate.
     @Test(arguments: ["12345678901234567890123", "1E400", #""\ud83d""#])
     func `is refused while a member could not read it`(text: String) async throws {
         let shop = try ServiceFixture()

@@ -3,6 +3,10 @@ import Testing
 import Vocabulary
 
 @Suite struct `A policy over a job with timers` {
+    /// A policy warns if it covers the job `remind` and has a setting that timers ignore.
+    ///
+    /// Timers ignore `succeeded`, `killed`, `after` and `late_by`. They report lateness only in the
+    /// one incident for all timers of a job, which needs `failed` or `timers` in `when`.
     private static let cases: [(spec: Value, warns: Bool)] = [
         (["when": "succeeded"], true), (["when": ["failed", "killed"]], true),
         (["when": "late"], true), (["when": ["late", "failed"]], false),

@@ -67,6 +67,7 @@ private func admin(of tenant: String) -> Caller {
     }
 
     @Test func `is not used up by an account that somebody no longer signs in with`() async throws {
+        // Two accounts have one subject, as release 0.2.0 left them after a change of name.
         for name in ["ada", "lovelace"] {
             _ = try await operations.users.add(
                 .init(checking: ["name": .string(name)]),

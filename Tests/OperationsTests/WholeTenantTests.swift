@@ -105,6 +105,7 @@ extension ServiceFixture {
 
 @Suite struct `A channel that comes without its secrets` {
     private let key = ObjectKey(tenant: "acme", kind: .channel, name: "ops")
+    /// A `sealed:` value stands in for a secret that the manifest does not contain.
     private let sealed: Value = [
         "type": "dingtalk", "url": "sealed:https://chat.example.org", "secret": "sealed:hidden",
     ]
@@ -195,6 +196,7 @@ extension ServiceFixture {
 
     init() async throws {
         fixture = try ServiceFixture()
+        // One object of each kind is named `old`; the job among them is `user`.
         let old = kept.dropLast().map { $0.with(["name": "old"]) } + [user]
         _ = try await fixture.operations.manifests.apply(kept + old, as: .editor)
     }
@@ -216,6 +218,7 @@ extension ServiceFixture {
     @Test(arguments: [ManifestKind.calendar, .pool, .channel, .template])
     func `is refused for what stays in use`(kind: ManifestKind) async {
         let changed = user.with(["spec": user["spec"]?.with(["owner": "li"]) ?? .null])
+        // The job `old` stays, whether the manifests omit it or change it: jobs are not pruned.
         for manifests in [kept, kept + [changed]] {
             let problem = await fixture.problem(of: manifests, pruning: [kind])
             #expect(

@@ -96,10 +96,12 @@ extension ServiceFixture {
             ("No job matches d*x", { $0.jobs.append("d*x") }),
             ("requires a later end time", { $0.until = ServiceFixture.hour(1) }),
             ("at most 28 days", { $0.until = ServiceFixture.hour(700) }),
+            // A job that is due every second has 7,200 starts in the two hours.
             ("7200 starts", { $0.jobs.append("tick") }),
             ("tock but not the first job of its chain, so 7200 runs", { $0.jobs.append("tock") }),
             ("only ada", { $0.jobs.append("ship") }),
             ("already has the maximum of 8 planned pauses", { $0.jobs.append("web") }),
+            // This case changes the cluster instead: the member `old1` is too old for windows.
             ("old1", { [shop] _ in shop.fleet.outdated.withLock { $0 = [NodeName("old1")] } }),
         ]
         for (words, change) in cases {
@@ -119,11 +121,13 @@ extension ServiceFixture {
         let warnings = try await shop.addWindow(["load"], .dryRun) { $0.catchesUp = false }.warnings
         #expect(warnings.map(\.code) == ["window-precondition-paused", "window-chain-stops"])
         #expect(try await shop.addWindow(["*"], .dryRun).warnings == [])
+        // The window would interrupt two runs of the chain, and a serial chain can resume only one.
         let problem = await #expect(throws: Problem.self) { try await shop.addWindow(["load"]) }
         #expect(problem?.reason.code == "window-too-many-cuts")
     }
 
     @Test func `keeps an edit that comes in between`() async throws {
+        // The pause is committed after the window has read the jobs, and before it writes them.
         shop.clock.interrupt { [shop] in
             _ = try? await shop.operations.pauses.pause("web", reason: "hold", as: .editor)
         }
@@ -175,7 +179,8 @@ extension ServiceFixture {
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
 
-        // As if the node had died before it could say so, and somebody had cancelled the rest.
+        // Restore the window, as if the node had died before recording the catch-up. Neither the
+        // time that has run nor the one that was cancelled may be started again.
         try await shop.runNext(.succeeded)
         for start in await shop.waiting() {
             _ = try await shop.store.cancel(start.id, of: start.key.job, by: "ann")
@@ -190,7 +195,7 @@ extension ServiceFixture {
         #expect(
             try await shop.operations.windows.endWindow(window.id, as: .editor).state == .catchingUp
         )
-        // As after a lost answer.
+        // A repeated request, as after a lost response, must not give up the catch-up.
         _ = try await shop.operations.windows.endWindow(window.id, as: .editor)
         try await shop.skipUntilNow("sync")
         #expect(try await shop.catchUp() == ["sync 1"])
@@ -207,6 +212,7 @@ extension ServiceFixture {
         try await shop.makeJob("tidy")
         let window = try await shop.addWindow()
         try await shop.move(to: 3, skipping: ["sync", "tidy"])
+        // Give up once the starts of `sync` are announced, before `tidy` is caught up.
         shop.fleet.afterNextStarts.withLock { [shop] in
             $0 = {
                 _ = try? await shop.operations.windows.endWindow(
@@ -227,6 +233,7 @@ extension ServiceFixture {
         try await shop.move(to: 3, skipping: ["sync"])
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
         try await shop.store.post(versions.map { .remove($0.key) })
+        // The skip at 1:00 precedes the edit, so only a removed version could explain it.
         #expect(try await shop.catchUp() == ["sync 2"])
         #expect(
             try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"]
@@ -239,6 +246,7 @@ extension ServiceFixture {
 
     @Test func `drops none of the starts that an edit has added`() async throws {
         try await shop.addWindow { $0.until = ServiceFixture.hour(4) }
+        // The three hours now have more starts than one catch-up may have, so none is started.
         try await edit(["schedule": "@every 1s"])
         try await shop.move(to: 4, skipping: ["sync"])
         #expect(try await shop.catchUp() == [])
@@ -409,7 +417,7 @@ extension ServiceFixture {
         #expect(try await shop.catchUp() == ["load 2"])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-overtaken"])
 
-        // The incident would recover, and open again, whenever the chain is at work.
+        // The failure must stay while the chain is busy, or its incident would close and reopen.
         try await shop.runNext(.succeeded)
         _ = try await shop.operations.runs.start("fetch", as: .editor)
         _ = try await shop.claim(try #require(await shop.waiting().first), by: "busy")

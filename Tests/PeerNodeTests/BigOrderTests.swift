@@ -23,6 +23,7 @@ final class BigOrderTests: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
+    /// An order that by default fills the window, so that the next waits until a ping is answered.
     private func order(of tenant: String, bytes: Int = OrderQueue.window) -> RunOrder {
         var task = ShellTask(command: "exit 3")
         task.input = String(repeating: "x", count: bytes)
@@ -78,6 +79,7 @@ final class BigOrderTests: Sendable {
         #expect(runner.started == [parts[0].grant.run])
         try await answerPings(5, at: runner)
         var expected = parts.map(\.grant.run)
+        // The bank was already waiting for its second turn when the shop's order arrived.
         expected.insert(small.grant.run, at: 2)
         #expect(runner.started == expected)
         await link.close()
@@ -94,6 +96,7 @@ final class BigOrderTests: Sendable {
         #expect(reports.withLock { $0.map(\.state) } == [.killed])
         try await answerPings(2, at: runner)
         #expect(runner.started == [parts[0].grant.run, parts[2].grant.run])
+        // The last message is the second ping.
         #expect(runner.received.dropLast().last == .giveBack(parts[2].grant.run))
         await link.close()
     }
@@ -137,6 +140,7 @@ final class BigOrderTests: Sendable {
         }
         #expect(try await runner.runFixture.report(of: open).state == .killed)
         #expect(await runner.runFixture.manager.trust == trust)
+        // Unlike trust and kill messages, the callback waits for the order before it.
         #expect(!news.withLock { $0.contains(.callback(1, isKnown: false)) })
         gate.signal()
         try await requireEventually { runner.runFixture.journal.contains(big.grant.run.text) }
@@ -189,6 +193,7 @@ final class BigOrderTests: Sendable {
         let line = try #require(
             OrderQueue.encode(of: queue.next, filling: 1, inBatches: true).first
         )
+        // Removing the one order succeeds; removing the batch that contains it then fails.
         let removals = [queue.remove(orders[1]), queue.removeOrders(of: line)]
         #expect(removals == [true, false] && queue.next == [orders[0], orders[2]])
     }

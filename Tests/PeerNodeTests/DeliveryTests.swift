@@ -58,6 +58,7 @@ final class `A delivery to the runner`: Sendable {
         )
         let link = link(timeLimit: .milliseconds(20))
         await link.open()
+        // A sender with a display name needs protocol version 3, which this runner lacks.
         let spec: Value = ["type": "sendmail", "from": "Rota <rota@x.example>"]
         let attempt = await link.deliver(try delivery(by: spec))
         #expect(
@@ -75,6 +76,7 @@ final class `A delivery to the runner`: Sendable {
         async let attempt = link.deliver(handed)
         try await requireEventually { runner.received.count == 1 }
         await link.close()
+        // A new delivery was certainly not sent, but the one in progress may have been.
         #expect(await link.deliver(handed).outcome == .later)
         #expect(await attempt.outcome == .unknown)
     }
@@ -89,11 +91,13 @@ final class `A delivery to the runner`: Sendable {
         runner.answerNextPing()
         let attempt = await link.deliver(handed)
         #expect(attempt == .hostFailure(.unknown, "the node's runner did not respond").heldUp)
+        // The first ping was answered, and the unanswered second one ended the delivery.
         #expect(runner.pings.count == 2)
         guard case .deliver(_, let received) = runner.received[0] else {
             Issue.record("it has heard \(runner.received)")
             return
         }
+        // The runner was given a shortened deadline, which has passed by now.
         #expect(received.expiredAttempt(at: SystemClock.monotonic) != nil)
         await link.close()
     }
@@ -144,6 +148,7 @@ final class `The liveness of a runner`: Sendable {
 }
 
 @Suite struct `A delivery to another node` {
+    /// Offers a delivery to one node for each of `replies`, which they give in that order.
     private func offer(
         within left: Duration? = nil,
         _ replies: [MessageRelay.Reply]

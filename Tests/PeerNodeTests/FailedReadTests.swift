@@ -26,6 +26,7 @@ import Vocabulary
             return [PodTask.stuckResult: "new"]
         }
         #expect(pods.machines == ["a": "old", "b": "new"] && pods.failure != nil)
+        // A missing log is no failure: the Pod is simply not listed.
         await pods.update(runs) { throw LogError.noSuchLog($0) }
         #expect(pods.machines.isEmpty && pods.failure == nil)
     }

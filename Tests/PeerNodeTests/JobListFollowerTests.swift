@@ -187,6 +187,7 @@ import Vocabulary
         }
         running.cancel()
         await running.value
+        // The follower has read the whole list again after the feed failed.
         #expect(await consumer.loads > 1)
         await replica.close()
         try FileManager.default.removeItem(atPath: folder)

@@ -35,6 +35,8 @@ import Vocabulary
     }
 
     /// Makes `count` runs with a line of output each, and has `copier` track them.
+    ///
+    /// A line is two bytes with its newline, so a neighbour that has it all answers `"end": 2`.
     private func trackRuns(_ count: Int, for copier: LogCopier) async throws -> [RunOrder] {
         var orders: [RunOrder] = []
         for _ in 0..<count {
@@ -56,7 +58,7 @@ import Vocabulary
         _ = try await trackRuns(40, for: copier)
         // Nobody listens there.
         await copier.copyRound(to: neighbour(at: 1))
-        #expect(reader.reads <= 8)
+        #expect(reader.reads <= 8)  // The copier sends up to eight logs concurrently.
     }
 
     @Test func `only logs that grew are read, and the job's age limit goes with them`()
@@ -87,6 +89,8 @@ import Vocabulary
     }
 
     /// `expected` has the number of logs in each request's batch; 0 is a log that is sent alone.
+    ///
+    /// A batch holds at most 500 logs.
     @Test(arguments: [(501, true, [500, 1]), (3, false, [3, 0, 0, 0])])
     func `short logs are batched, but sent one by one to an older release`(
         count: Int,
@@ -123,10 +127,11 @@ import Vocabulary
         }
         let copier = copier(beside: neighbour(at: server.port))
         try await reader.logs.close(trackRuns(1, for: copier)[0].grant.run)
+        // This run has no log.
         copier.track(.shell("true"))
         await copier.finish(within: .seconds(600))
         let count = requests.load(ordering: .relaxed)
-        #expect(count == 3)
+        #expect(count == 3)  // Two requests get 503, and the third succeeds.
         server.stop()
     }
 
@@ -204,6 +209,7 @@ import Vocabulary
         try await logCopies.store(
             runs.map { WholeLog(LogBatch(), of: $0, job: UID("a"), keep: keep) }
         )
+        // `keep.runs + margin` copies stay, but only `keep.runs` of them are listed as held.
         #expect(try await logCopies.prune(at: SystemClock.wall) == 2)
         #expect(try await logCopies.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
         try await logCopies.sink.setOrigin(NodeName("n1"), of: runs)
@@ -234,6 +240,7 @@ import Vocabulary
                 keep: Retention()
             )
         }
+        // Each job is its own tenant here, and four bytes hold two of the four logs.
         let removed = try await logCopies.prune(at: SystemClock.wall, totalBytes: 4) { jobs in
             Dictionary(uniqueKeysWithValues: jobs.map { ($0, $0.text) })
         }
@@ -250,6 +257,7 @@ import Vocabulary
                 WholeLog(LogBatch(), of: RunID($0), job: UID($0), keep: Retention())
             }
         )
+        // `audit` is kept for 365 days, and `plain` for the default of 30.
         for (days, expected) in [(29, ["audit", "plain"]), (31, ["audit"]), (366, [])] {
             try await restored.prune(at: SystemClock.wall.advanced(by: .seconds(days * 86_400))) {
                 _ in

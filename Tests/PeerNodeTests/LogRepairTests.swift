@@ -10,6 +10,11 @@ import Vocabulary
 @Suite struct LogRepairTests {
     private let run = RunID("R")
 
+    /// What a node reports about a log of 9 bytes, of tenant `a` and from the time 50.
+    ///
+    /// `all` is a complete copy, `open` an unfinished one, and `cut` a short one that is closed and
+    /// cannot be continued. A `full` node would prune the log at once. The two other full nodes
+    /// prune only older logs or another tenant's, and can take it. Any other word holds nothing.
     private func holdings(_ word: Substring) -> Holdings {
         switch word {
         case "all": Holdings(lengths: [run: LogLength(end: 9, isComplete: true)])
@@ -81,6 +86,10 @@ import Vocabulary
     }
 
     /// `sizes` has the number of nodes at the last repair, and then after each change.
+    ///
+    /// `left` is the number of logs that still lacked copies then. A repair is due if there were
+    /// any, if a node was alone, if a node has gone, or if newcomers displace one of the eight
+    /// candidates.
     @Test(
         arguments: [
             ([2, 3], 0, false), ([2, 3], 1, true), ([1, 2], 0, true), ([2, 3, 2], 0, true),
@@ -138,12 +147,15 @@ import Vocabulary
         var schedule = RepairSchedule(grace: .seconds(300))
         #expect(schedule.isDue(with: alive, at: at(0)))
         schedule.record(alive, isFinished: true, at: at(0))
+        // A check is due every hour, or at once if a candidate has restarted.
         #expect(!schedule.isDue(with: alive, at: at(3_599)))
         #expect(schedule.isDue(with: alive, at: at(3_600)))
         #expect(schedule.isDue(with: candidates(.alive, epoch: 2), at: at(1)))
+        // An unfinished check is repeated after 30 s.
         schedule.record(away, isFinished: false, at: at(10))
         #expect(!schedule.isDue(with: away, at: at(39)) && schedule.isDue(with: away, at: at(40)))
         schedule.record(alive, isFinished: false, at: at(200))
+        // The grace of 300 s counts from the first unfinished check, at 10 s.
         #expect(schedule.waitsForAbsent(at: at(309)) && !schedule.waitsForAbsent(at: at(310)))
         schedule.record(alive, isFinished: true, at: at(310))
         #expect(schedule.waitsForAbsent(at: at(999)))

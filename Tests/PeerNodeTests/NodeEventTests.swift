@@ -83,6 +83,7 @@ import Vocabulary
 
     @Test func `a trust update overtakes a session's note that waits for the store`() async throws {
         try await whileRoutingEvents { parts in
+            // This expires at once, but starts saving the session, which waits for the store.
             trust(parts, for: .zero)
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }

@@ -15,6 +15,7 @@ import Vocabulary
             try await sink.open(run, job: UID("audit"), keep: keep)
             try await sink.close(run)
         }
+        // Of the 120 logs, 10 exceed `keep.runs`; the other 110 expire after 365 days.
         for (day, removed) in [(Int64(364), 10), (366, 110)] {
             let policy = NodeRetention().policy(at: Instant(unixSeconds: day * 86_400))
             #expect(try await sink.prune(policy).count == removed)

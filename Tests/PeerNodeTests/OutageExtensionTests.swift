@@ -31,11 +31,13 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         #expect(outage.until == at(6))
         #expect(outage.ask(at: at(4)) == [NodeName("n2")])
         outage.recordPromise(by: second, askedAt: at(4), at: at(5))
+        // The 6 s count from the earlier of the two requests, at 3 s.
         #expect(outage.until == at(9))
     }
 
     @Test mutating func `is not resumed once it has lapsed`() {
         storePeerList(peers)
+        // The promises arrive at 6 s, just as the time of the last renewal runs out.
         for peer in peers.keys { outage.recordPromise(by: peer, askedAt: at(5), at: at(6)) }
         #expect(outage.until == at(6) && outage.nextQuestion(after: at(6)) == nil)
     }
@@ -47,6 +49,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
     @Test mutating func `still needs a peer that the stored list may name`() {
         storePeerList(peers)
+        // A failed write may leave the old list in the store, so `second` must still promise.
         storePeerList([first: NodeName("n1")], isStored: false)
         outage.recordPromise(by: first, askedAt: at(3), at: at(3))
         #expect(outage.until == at(6))
@@ -54,6 +57,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
     @Test mutating func `lists no new peer before the next renewal`() {
         storePeerList([:])
+        // Without peers, asking begins an extension at once, during which the list is fixed.
         #expect(outage.ask(at: at(3)).isEmpty)
         #expect(outage.record(live: peers) == nil)
         outage.recordRenewal(sentAt: at(4))
@@ -80,6 +84,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
     }
 
     @Test mutating func `waits for a promise, even one that an earlier process may have made`() {
+        // The start of this process counts as a promise, of whose 12 s one has passed.
         #expect(rule.age(of: first, with: listing, at: at(1)) == .seconds(-11))
         let isPromised = rule.promise(to: second, at: at(60))
         #expect(isPromised && rule.age(of: second, with: listing, at: at(61)) == .seconds(-11))
@@ -112,6 +117,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
             _ = machine.handle(event, at: .boot)
         }
         _ = machine.handle(.deadlineReached, at: at(3))
+        // The session is good for 6 s, counted from its opening or from the extension at 3 s.
         #expect(machine.tasksTrustedUntil == at(isRejected ? 6 : 9))
         let (question, peer) = (OutageQuestion(of: first, at: at(1)), NodeName("n1"))
         let answer = machine.handle(.asked(question, by: peer), at: at(4))
@@ -125,6 +131,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         }
         _ = machine.handle(.renewFailed(ours, isLost: true), at: at(60))
         let list = PeerList(term: term, sessions: [])
+        // The node waits 1.2 terms from the loss of its session, and one of those 12 s has passed.
         #expect(machine.takeoverAge(of: ours, with: list, at: at(61)) == .seconds(-11))
     }
 
@@ -134,6 +141,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         defer { withExtendedLifetime(folder) {} }
         let file = SessionFile(dataFolder: folder.path(""))
         try file.write(second, after: [first], at: "store")
+        // The process that wrote the file is this one, so its sessions have not ended.
         #expect(try file.former(at: "store") == nil)
         let saved = try JSON.parse(
             try #require(try FileStore.readIfPresent(folder.path("session")))
@@ -141,6 +149,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
         let change: [String: Value] =
             isCopy ? ["boot": "other", "machine": "other"] : ["boot": "other"]
         try FileStore.rewrite(folder.path("session"), with: JSON.bytes(saved.with(change)))
+        // Without a hardware id, a reboot cannot be told from a copy on another machine.
         let rebooted = FormerSessions(ids: [first, second], isOfThisBoot: false)
         #expect(
             try file.former(at: "store")

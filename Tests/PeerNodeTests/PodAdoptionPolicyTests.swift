@@ -28,15 +28,18 @@ import Vocabulary
     @Test mutating func `retries a Pod with growing back-off, which is eventually reset`() {
         // The pause doubles from 15 s up to a minute.
         #expect(adoptionTimes(in: 0..<250) == [0, 15, 45, 105, 165, 225])
+        // An adoption is forgotten after two minutes, so the pause is 15 s again.
         #expect(adoptionTimes(in: 2_000..<2_020) == [2_000, 2_015])
     }
 
     @Test
     mutating func `keeps Pods in a drain that no other node has adopted, until the next drain`() {
         pod.unwatchedSince = Instant(unixSeconds: 100)
+        // A draining node leaves the Pod to the others for 15 s, and then keeps it.
         #expect(adoptionTimes(in: 100..<120, isDraining: true) == [115])
         #expect(!adoptionPolicy.shouldHandOver(of: run, in: "prod"))
         #expect(adoptionPolicy.shouldHandOver(of: RunID("r3"), in: "prod"))
+        // The drain ends and another begins. The back-off prevents a new adoption meanwhile.
         for isDraining in [false, true] {
             #expect(adoptionTimes(in: 120..<121, isDraining: isDraining) == [])
             #expect(adoptionPolicy.shouldHandOver(of: run, in: "prod") == isDraining)
@@ -44,6 +47,7 @@ import Vocabulary
     }
 
     @Test mutating func `hands Pods over after three unanswered probes in a row`() {
+        // Each probe finds only the named cluster silent, so "test" resets the count of "prod".
         let handsOver = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
             adoptionPolicy.recordProbe(silent: [cluster])
             return adoptionPolicy.shouldHandOver(of: run, in: "prod")

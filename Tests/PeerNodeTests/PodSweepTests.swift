@@ -56,12 +56,15 @@ import Vocabulary
             .adopt(job, RunID("r1"), as: RunID("r2"), by: NodeName("n1"), session),
             .forceClose(job, RunID("r2"), .failed, reason: .relaying("")),
         ]
+        // The run `r2` takes over the Pod of `r1`. Until `r2` is closed, the Pod stays, even if the
+        // run in its label has no record.
         for step in steps {
             #expect(try await !removes("a-r1", run: "r1"))
             #expect(try await !removes("a-r1", run: "pruned"))
             _ = try await store.applyFlowOrder(step, posting: [])
         }
         #expect(try await removes("a-r1", run: "r1"))
+        // This Pod carries the run's label, but the run has recorded another name.
         #expect(try await !removes("a-copy", run: "r1"))
     }
 
@@ -112,6 +115,7 @@ import Vocabulary
             }
             #expect(schedule.failure != nil)
         }
+        // The pause after a failure starts at 6 s and doubles.
         #expect(checks == ["new": [0], "bad": [0, 6, 18, 42]])
     }
 

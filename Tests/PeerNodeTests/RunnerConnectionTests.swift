@@ -89,6 +89,7 @@ final class RunnerLinkTests: Sendable {
             RunReport($0.grant, $1, nil, RunEnding(legacyText: ""))
         }
         for event in isBatch ? [.reportBatch(ends)] : ends.map(RunnerEvent.report) {
+            // Make the state of the second report unreadable.
             let line = String(decoding: event.line, as: UTF8.self)
             runner.send(Array(line.replacing("failed", with: "?").utf8))
         }
@@ -202,6 +203,7 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         var order = RunOrder.shell("true")
+        // This is 1 MiB and one byte, since `<<` binds more tightly than `+`.
         order.secrets = DecryptedSecrets(["a": String(repeating: "x", count: 1 << 20 + 1)])
         await link.start(order)
         try await requireEventually { !reports.isEmpty }
@@ -260,6 +262,7 @@ final class RunnerLinkTests: Sendable {
         await former.start(.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4"))
         try await requireEventually { await !runner.runFixture.manager.active.isEmpty }
         await former.close()
+        // This file makes the runner outdated. The next run then lets the first one end.
         try FileStore.rewrite(replaced, with: [])
         let link = await link()
         await link.start(.shell("touch \(gate); exit 4"))
@@ -267,7 +270,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { reports.map(\.exit) == [.code(4), .code(4)] }
         let late = RunOrder.shell("exit 5")
         await link.start(late)
-        // It answers in order, so by now it has received the order.
+        // The runner answers in order, so after this callback it has received the late order.
         _ = await link.callback(
             late.grant.run,
             token: "",
@@ -313,6 +316,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { FileStore.exists(started) }
         async let stopped: Void = former.stop(grace: .zero)
         try await requireEventually { await runner.isStopping }
+        // Another node connects to the runner's socket, and must be disconnected.
         let stranger = LineChannel(
             try Socket.connected(to: "door", in: folder + "/runner"),
             on: loop
@@ -343,7 +347,7 @@ final class RunnerLinkTests: Sendable {
         )
         try await requireEventually { runner.hasReceivedCallback }
         runner.leave()
-        // Without the end of the line there would be an answer in an hour.
+        // If the closed connection went unnoticed, this would wait for the timeout of an hour.
         #expect(await answer == nil)
         await link.close()
     }
@@ -485,7 +489,7 @@ final class UnresponsiveRunner: Sendable {
                 guard case .line(let line) = event else { return }
                 self?.take(RunnerRequest(line: line))
             }
-            // Nobody is let in after it: what the node asks for again is not answered either.
+            // Accept only one connection, so that a node that reconnects gets no answer either.
             loop.unwatch(listener.descriptor)
         }
     }

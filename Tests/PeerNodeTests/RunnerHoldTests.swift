@@ -10,6 +10,7 @@ import Vocabulary
 @testable import PeerNode
 @testable import Runner
 
+/// The term is the ``HoldDeadline``, until which the session does not count as dead.
 @Suite(.tags(.integration), .serialized)
 final class RunnerHoldTests {
     private let folder: TestFolder

@@ -49,6 +49,8 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test(arguments: [
+        // Each row has the runner's newest protocol, and the mismatch to report. Protocol 3 is
+        // the first to isolate tenants. For `otherRule`, the node uses another rule file.
         (Int64(2), RunnerMismatch.olderRelease(canIsolateTenants: false)),
         (3, .otherRule(path: RunnerHost.standardRulePath)),
         (3, .olderRelease(canIsolateTenants: true)),
@@ -95,6 +97,7 @@ final class RunnerLagTests: Sendable {
         await link.start(.shell("#!/bin/bash\ntrue"))
         try await requireEventually { reports.withLock(\.count) == 1 }
         let result = reports.withLock { $0[0].results["rota_interpreter"] }
+        // Only a run under the older runner gets this result.
         #expect((result == nil) == (versions == runnerProtocolVersions))
         await link.close()
         await runner.end()
@@ -142,6 +145,7 @@ final class RunnerLagTests: Sendable {
         runner.upgrade()
         runner.sendEvent(.stopped)
         try await requireEventually { runner.received.count == 2 }
+        // The new runner gets only the mail; the killed order is never sent to it.
         guard case .deliver(let number, _) = runner.received[1] else {
             Issue.record("it has heard \(runner.received)")
             return
@@ -157,6 +161,7 @@ final class RunnerLagTests: Sendable {
         let order = RunOrder.shell("sleep 60")
         await runner.runFixture.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }
+        // Acknowledging an unrelated run must not retire the runner, before or after the kill.
         await link.acknowledge([RunID("01X")])
         #expect(await link.isReady)
         await link.kill(order.kill(grace: .zero))

@@ -74,6 +74,7 @@ final class ScriptedRunner: Sendable {
         if case .ping(let number) = request,
             state.withLock({ exchange(&$0.answersNextPing, with: false) })
         {
+            // A ping is answered like a callback, with the same number.
             sendEvent(.callback(number, isKnown: false))
         }
         guard case .hello = request else { return state.withLock { $0.received.append(request) } }

@@ -15,11 +15,14 @@ import Vocabulary
         var host = RunnerHost()
         host.rulePath = try folder.write("serve shop bank", to: "rule")
         let watch = TenantWatch(host)
+        // `refresh()` rereads the rule, and returns whether the capabilities have changed.
         #expect(watch.served.tagValue == "bank,shop" && !watch.refresh())
-        try folder.write("serv shop", to: "rule")
+        try folder.write("serv shop", to: "rule")  // The typo makes the rule unreadable.
         #expect(!watch.refresh() && watch.served.tagValue == "bank,shop")
+        // An empty file does not lift the restriction until a grace period has passed.
         try folder.write("", to: "rule")
         #expect(!watch.refresh() && watch.served.tagValue == "bank,shop")
+        // A valid rule without `serve` serves all tenants.
         try folder.write("user backup", to: "rule")
         #expect(watch.refresh() && watch.served == .all)
     }
@@ -48,6 +51,7 @@ import Vocabulary
             member.tags[ServedTenants.tag] = tenants
             return member
         }
+        // Only n2 and n4 are live nodes that serve "shop"; a node without the tag serves all.
         let members = [
             member("n4", nil), member("n1", "bank"), member("n2", "bank,shop"),
             member("n3", "shop", .failed), member("m1", nil),
@@ -62,7 +66,7 @@ import Vocabulary
         #expect(
             MessageRelay.relayNodes(of: message, among: members).map(\.name.text) == ["n2", "n4"]
         )
-        message.tries = 3
+        message.tries = 3  // The list is rotated by 3 modulo 2 places.
         #expect(
             MessageRelay.relayNodes(of: message, among: members).map(\.name.text) == ["n4", "n2"]
         )

@@ -40,6 +40,7 @@ import Vocabulary
         #expect(machine.handle(.start, at: .boot + .seconds(1)) == [.open])
         func second(_ number: Int) -> MonotonicInstant { .boot + .seconds(number) }
         let actions = machine.handle(.opened(ours, sentAt: second(1)), at: second(4))
+        // Trust lasts 6 s from the request at second 1, and sessions are observed every second.
         #expect(actions == [.trust(ours, until: second(7)), .observe, .wake(at: second(5))])
     }
 
@@ -64,6 +65,7 @@ import Vocabulary
 
     @Test func `is renewed every quarter of its term`() {
         var machine = machineWithSession
+        // The session was opened at 5 ms, and a quarter of the term is 2.5 s.
         let due = MonotonicInstant.boot + .milliseconds(2_505)
         #expect(machine.handle(.deadlineReached, at: due).contains(.renew(ours)))
         #expect(
@@ -116,6 +118,7 @@ import Vocabulary
             if seen == [.expire(theirs, observed: beat)] { expired = second }
             _ = machine.handle(.deadlineReached, at: now + .seconds(1))
         }
+        // This is the first observation more than 12 s after the one at second 0.
         #expect(expired == 13)
         // Its runs are taken over once there is a session to do it under.
         let dead = view(beat, isLive: false, openRuns: 1)
@@ -133,7 +136,7 @@ import Vocabulary
         for count in 1...50 {
             take(machine.handle(.renewNow, at: .boot + .milliseconds(100 + count)))
         }
-        // Whatever was asked for comes, and asks for the next.
+        // Deliver each requested wake-up when it is due, which may request another.
         for second in 1...60 {
             let now = MonotonicInstant.boot + .seconds(second)
             let due = wakes.filter { $0 <= now }
@@ -179,6 +182,7 @@ import Vocabulary
             #expect(machine.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
             #expect(newcomer.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
         }
+        // The count starts at second 60, the last without writes, and exceeds 12 s at second 73.
         for second in 61...73 {
             let actions = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
             #expect(actions.isEmpty == (second < 73))

@@ -53,6 +53,7 @@ private final class ExporterFixture: Sendable {
 
     @Test func `keeps what a collector cannot take now, and reads each record once`() async {
         let exporter = fixture.exporter()
+        // This is one more than a batch holds.
         for number in 0..<501 { exporter.add(ended: RunID("r\(number)")) }
         for status in [nil, 503, 200] {
             fixture.answer.withLock { $0 = status.map { ($0, "") } }
@@ -64,6 +65,7 @@ private final class ExporterFixture: Sendable {
     }
 
     @Test(arguments: [
+        // The collector's status and body, and how many of the two spans count as sent.
         (400, "", 0), (200, #"{"partialSuccess": {"rejectedSpans": "1"}}"#, 1), (200, "{}", 2),
     ])
     func `counts refused spans, and skips deleted records`(

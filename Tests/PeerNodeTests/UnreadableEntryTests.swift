@@ -43,6 +43,7 @@ import Vocabulary
     }
 
     @Test func `fails a check, except during an upgrade`() {
+        // The arguments are the number of entries and the releases that the members run.
         #expect(CheckResult.unreadableEntries(0, releases: ["1"]).isEmpty)
         #expect(CheckResult.unreadableEntries(1, releases: ["1"]).map(\.status) == [.fail])
         #expect(CheckResult.unreadableEntries(1, releases: ["1", "2"]).map(\.status) == [.warn])

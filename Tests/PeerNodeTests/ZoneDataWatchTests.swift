@@ -14,6 +14,7 @@ import Vocabulary
         func at(_ seconds: Int, _ found: String) -> String? {
             watch.renewal(found: found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
         }
+        // A new release is returned once, when it has been found unchanged for three seconds.
         #expect(at(0, "2025b") == nil)
         #expect(at(1, "2025c") == nil)
         // A package is half unpacked.
@@ -31,6 +32,7 @@ import Vocabulary
         #expect(watch.newlyMissing(among: ["US/Pacific", "GB"]) == ["GB", "US/Pacific"])
         #expect(watch.newlyMissing(among: ["US/Pacific"]).isEmpty)
         #expect(watch.newlyMissing(among: ["GB", "US/Pacific"]) == ["GB"])
+        // A check is due every ten seconds.
         let looks = [0, 5, 10, 19, 20].map { second in
             watch.isCheckDue(at: MonotonicInstant(sinceBoot: .seconds(second)))
         }

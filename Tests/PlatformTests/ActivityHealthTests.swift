@@ -9,7 +9,9 @@ import Vocabulary
 
     @Test func `has a fault only while failures last`() {
         let (call, loop) = (Activity.storeCall("claim"), Activity.loop("prune"))
-        // A negative second stands for a success.
+        // The activity fails at each of `seconds`; a negative second stands for a success.
+        // It is failing if an unbroken series of failures spans the threshold of 20 s. The series
+        // of a store call, unlike that of a loop, is forgotten 15 s after its last failure.
         let table: [(Activity, seconds: [Int], now: Int, isFailing: Bool)] = [
             (call, [1, 11, 21], 22, true), (call, [1, 11], 22, false),
             (call, [1, 11, -12, 21], 22, false),

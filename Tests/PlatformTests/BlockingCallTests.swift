@@ -37,6 +37,7 @@ import Testing
         // gap, when it returns the number of lines in that gap.
         #expect((0..<2_000).map { _ in queue.add(line) }.allSatisfy { $0 == 0 })
         let dropped = queue.dropped
+        // The queue holds 1,024 of these lines (1 MiB), and the pipe a few more.
         #expect((800..<1_000).contains(dropped))
         try await readLines(2_000 - dropped)
         #expect([queue.add(line), queue.add(line)] == [dropped, 0])

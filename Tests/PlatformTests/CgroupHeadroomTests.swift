@@ -7,6 +7,8 @@ import Testing
 @Suite struct `The headroom of a cgroup` {
     @Test(
         arguments: [
+            // The limits are 100 processes and 1,024 MiB, of which 4 and 16 MiB must be spare.
+            // Each row has the processes, the MiB in use, the free swap in kB, and the result.
             (96, 100, 0, nil),
             (97, 100, 0, "the cgroup /rota has reached its limit of 100 processes"),
             (9, 1_010, 0, "the cgroup /rota has reached its limit of 1024 MiB of memory"),

@@ -30,6 +30,7 @@ final class CgroupTests: Sendable {
         let snapshot = ProcessSnapshot()
         #expect(group.isPopulated && !child.isTreeGone(in: snapshot))
         #expect(group.processIDs.contains(Int32(watch.result.text(.out).dropLast()) ?? 0))
+        // The daemon ignores TERM, so only KILL ends it.
         child.endTree(.terminate, in: snapshot)
         #expect(!child.isTreeGone(in: snapshot))
         child.endTree(.kill, in: snapshot)
@@ -80,6 +81,7 @@ final class CgroupTests: Sendable {
     }
 
     @Test func `processes are signalled once each, the oldest first`() {
+        // Each pair is a process id and a start time; the lower id goes first in a tie.
         let members = [(3, 20), (9, 10), (2, 20), (9, 10)].map { number, time in
             ProcessEntry(processID: number, parent: 1, group: 1, session: 1, startTime: time)
         }

@@ -70,7 +70,7 @@ final class ChildProcessTests: Sendable {
         let gate = LoopGate(loop)
         defer { gate.open() }
         try await requireEventually { gate.isHolding }
-        // So many, because an order that is left to chance is right every other time.
+        // A random order would be right for every other child, so one child would prove little.
         let children = try (0..<20).map { number in
             try ChildProcess.spawn(.shell("echo begun; echo failed >&2"), on: loop) { event in
                 guard case .output(let stream, _) = event else { return }
@@ -78,6 +78,7 @@ final class ChildProcessTests: Sendable {
             }
         }
         defer { for child in children { child.release() } }
+        // Watch the pipes again only after the child has exited, so that both have data by then.
         for child in children {
             child.pauseOutput()
             try await requireEventually {
@@ -127,6 +128,7 @@ final class ChildProcessTests: Sendable {
         #expect(text.contains("\n0\n1\n2\n3\nSigQ"))
         #expect(text.contains("SigBlk:\t0000000000000000"))
         #expect(text.contains("SigIgn:\t0000000000000000"))
+        // Fields 5 and 6 of `stat` are the process group and the session.
         command.arguments = ["-c", "cut -d' ' -f5,6 /proc/$$/stat; echo $$ $$"]
         let lines = try await run(command).text(.out).split(separator: "\n")
         #expect(lines.first == lines.last, "group and session are the child's own")
@@ -199,8 +201,8 @@ final class ChildProcessTests: Sendable {
         let watch = Watch()
         let script = "echo first; setsid sh -c 'echo $$ >&2; exec sleep 600' & exit 0"
         let child = try spawn(.shell(script), watch)
-        // A tree remembers every process that it has seen in the session, so nothing scans before
-        // this.
+        // Wait until the process has left the session before calling `isTreeGone`, because a tree
+        // remembers every process that it has seen in the session.
         try await requireEventually { watch.result.text(.err).hasSuffix("\n") }
         let holder = try #require(Int32(watch.result.text(.err).dropLast()))
         defer { kill(holder, SIGKILL) }
@@ -217,7 +219,7 @@ final class ChildProcessTests: Sendable {
         let watch = Watch()
         let child = try spawn(.shell("head -c 1000000 /dev/zero; echo >&2"), watch)
         child.pauseOutput()
-        child.pauseOutput()
+        child.pauseOutput()  // Pauses do not nest: one `resumeOutput` ends both.
         await settle()
         let before = watch.result.output[.out, default: []].count
         #expect(before < 1_000_000)

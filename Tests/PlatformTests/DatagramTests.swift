@@ -2,8 +2,10 @@ import Platform
 import TestSupport
 import Testing
 
-/// Guards against a datagram read at another one's place or length, a sender's address of the wrong
-/// one, a refused address that takes the others with it.
+/// Checks that each datagram of a batch has its own bytes, length and sender, and that a refused
+/// address does not affect the others.
+///
+/// `send` returns the number of addresses that the kernel refused.
 @Suite struct `Many datagrams at a time` {
     private static let longest = 600
 
@@ -88,6 +90,7 @@ import Testing
         #expect(sender.send([1, 2, 3], to: targets) == 0)
         // Port 0 cannot be sent to; nor can IPv6 from a socket of IPv4.
         let refused = try ["127.0.0.1:0", "[::1]:9"].map { try #require(SocketAddress($0)) }
+        // Insert five refused addresses, at both ends and in the middle.
         for position in [70, 69, 35, 1, 0] { targets.insert(refused[position % 2], at: position) }
         #expect(sender.send([4], to: targets) == 5)
         #expect(sender.send([5], to: refused) == 2)

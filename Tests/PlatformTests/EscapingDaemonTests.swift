@@ -37,6 +37,7 @@ final class StrayTests: Sendable {
             command.marker = ProcessMarker("01STRAY")
             let child = try ChildProcess.spawn(command, on: fixture.loop) { watch.add($0) }
             try await requireEventually { watch.result.exit == .code(0) }
+            // Both outputs close once the daemon has printed its pid.
             try await requireEventually { watch.result.closed.count == 2 }
             let daemon = try #require(Int32(watch.result.text(.out).dropLast()))
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
@@ -47,6 +48,7 @@ final class StrayTests: Sendable {
             child.endTree(.kill)
             try await requireEventually { child.isTreeGone() }
             try await requireEventually {
+                // The call also reaps the daemon, which stays in the table as a zombie until then.
                 _ = child.isTreeGone()
                 return ProcessTable.entry(of: daemon) == nil
             }

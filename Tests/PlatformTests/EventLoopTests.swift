@@ -22,7 +22,7 @@ import Vocabulary
 
     @Test
     func `that stops itself frees its stack`() async {
-        // A thread is named by the address of its stack, which only a thread that is gone frees.
+        // A `pthread_t` lies in the thread's stack, so it repeats only if stacks are freed.
         var threads: Set<pthread_t> = []
         for _ in 0..<200 {
             let loop = EventLoop(name: "test")
@@ -65,7 +65,7 @@ import Vocabulary
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         loop.call(at: SystemClock.monotonic.advanced(by: .forever)) {}
-        // One round may find the loop awake; hardly all of them do.
+        // The loop must be asleep when the timer is set, which is likely in at least one round.
         for _ in 0..<20 {
             await withCheckedContinuation { continuation in loop.call { continuation.resume() } }
             let due = SystemClock.monotonic.advanced(by: .milliseconds(15))
@@ -93,6 +93,7 @@ import Vocabulary
         #expect(order.withLock(\.self) == [1, 2, 3])
     }
 
+    /// One call of `epoll_wait` reports at most 64 descriptors, so 150 need several calls.
     @Test(arguments: [1, 150])
     func `reads pending input after a stall before it fires a timer`(count: Int) async throws {
         let loop = EventLoop(name: "test")

@@ -42,6 +42,7 @@ import Testing
             thread.start()
             return thread
         }
+        // Unlock only after the wait of 30 ms has timed out, so that the other wait succeeds.
         while waits.withLock(\.isEmpty) { sched_yield() }
         holder.unlock()
         while threads.contains(where: { !$0.isFinished }) { sched_yield() }

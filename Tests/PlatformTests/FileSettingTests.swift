@@ -7,6 +7,7 @@ import Testing
         let folder = try TestFolder()
         let setting = FileSetting("one", path: folder.path("secret"))
         #expect(setting.current() == "one")
+        // An empty file, or one with two lines, leaves the previous value in force.
         for (saved, value) in [("two\r\n", "two"), ("", "two"), ("a\nb", "two"), ("3", "3")] {
             try FileStore.replace(folder.path("secret"), with: Array(saved.utf8))
             #expect(setting.current() == value)

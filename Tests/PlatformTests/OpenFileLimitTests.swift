@@ -12,6 +12,7 @@ import Testing
             var limit = rlimit(rlim_cur: 256, rlim_max: 512)
             let code = unsafe setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
             try #require(code == 0)
+            // The second call must not replace the remembered original limit.
             for _ in 1...2 { OpenFileLimit.raise() }
             let raised = sysconf(Int32(_SC_OPEN_MAX))
             try #require(raised == 512)

@@ -102,6 +102,7 @@ import Testing
         #expect(members(&tree, again) == [100])
     }
 
+    /// A process that started before its supposed parent had an earlier parent with the same id.
     @Test func `no process is older than its parent`() {
         var tree = ProcessTree(session: 100)
         let snapshot = makeSnapshot([
@@ -132,6 +133,7 @@ import Testing
             entry(100, in: 100, of: 10, isZombie: true), entry(101, in: 101, of: 10),
             entry(102, in: 102, of: 10, isZombie: true), entry(103, in: 100, of: 1, isZombie: true),
         ])
+        // 100 leads a run, 101 is alive, and 103 is not a child of the reaper.
         #expect(snapshot.endedStrays(sparing: [100]).map(\.processID) == [102])
     }
 

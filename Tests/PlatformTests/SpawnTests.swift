@@ -26,6 +26,7 @@ final class SpawnTests: Sendable {
         command.limits.fileSize = 5_000
         let text = try await run(command).text(.out)
         #expect(text.hasPrefix("0027\n19\n"))
+        // The hard CPU limit is a second higher, so that SIGXCPU comes before SIGKILL.
         for (name, soft, hard) in [
             ("Max cpu time", "30", "31"), ("Max file size", "5000", "5000"),
             ("Max data size", "67108864", "67108864"), ("Max processes", "1234", "1234"),
@@ -38,7 +39,7 @@ final class SpawnTests: Sendable {
     }
 
     @Test func `a limit is never raised above the inherited one`() async throws {
-        // A shell that has little cannot give its child more; nor can we.
+        // A request above the inherited hard limit leaves that limit as it is.
         var command = ChildCommand(program: "/bin/sh", arguments: ["-c", "ulimit -n"])
         let before = try await run(command).text(.out)
         command.arguments = ["-c", "ulimit -Hn"]
@@ -49,6 +50,7 @@ final class SpawnTests: Sendable {
     }
 
     @Test func `limits terminate a process that exceeds them`() async throws {
+        // `tail` cannot buffer 90 MB within the memory limit, so `wc` counts no bytes.
         var command = ChildCommand.shell("head -c 100000000 /dev/zero | tail -c 90000000 | wc -c")
         command.limits.memory = 32 << 20
         #expect(try await run(command).text(.out) == "0\n")
@@ -162,6 +164,7 @@ final class SpawnTests: Sendable {
         try await requireEventually { watch.result.text(.out).hasSuffix("\n") }
         let printed = watch.result.text(.out).dropLast()
         let offspring = try #require(Int32(printed))
+        // Wait until `setsid` has moved the descendant into a session of its own.
         try await requireEventually {
             ProcessTable.entry(of: offspring).map { $0.session == offspring } == true
         }

@@ -26,6 +26,8 @@ import Testing
 
     @Test func `keeps one connection from background work, unless it has only one`() {
         var queue = PoolQueue<String>()
+        // Under a limit of 1, `a` takes the only connection. Under 3, background work gets two, so
+        // `claim` overtakes `c`, which must wait until a background caller leaves.
         for name in ["a", "b", "c"] { queue.add(name, .background) }
         queue.add("claim", .normal)
         #expect(
@@ -39,7 +41,7 @@ import Testing
         async throws
     {
         let pool = ConnectionPool(limit: 3, keeping: 1, idleTimeout: .milliseconds(20))
-        // The last one is beyond the limit.
+        // The last one is urgent, and so gets a connection beyond the limit.
         let entries = try [PoolPriority.normal, .normal, .normal, .urgent].compactMap {
             try pool.borrow($0, until: soon, open: connect)
         }

@@ -78,6 +78,7 @@ private func process(of connection: Connection) throws -> Int64 {
         )
         #expect(try connection.run([write], until: soon())[0].changed == 2)
         let read = Step("SELECT name, number, data FROM pairs ORDER BY name NULLS LAST")
+        // NULL is shown as "-", -1 or [9], so that it differs from an empty value.
         let found = try connection.run([read], until: soon())[0].map {
             [$0.text(0) ?? "-", "\($0.integer(1) ?? -1)", "\($0.bytes(2) ?? [9])"]
         }

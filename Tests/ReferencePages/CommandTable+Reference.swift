@@ -14,6 +14,7 @@ extension CommandTable {
         let listed = commands.filter { $0.visibility == .listed }
         let index = listed.map { command in
             let name = name(of: command.path)
+            // The root command's heading repeats the page's title, so its anchor ends in `-1`.
             let anchor = name.replacing(" ", with: "-") + (command.path.isEmpty ? "-1" : "")
             return ["[`\(name)`](#\(anchor))", command.summary.markdown]
         }

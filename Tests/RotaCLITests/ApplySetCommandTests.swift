@@ -35,6 +35,8 @@ import Vocabulary
     }
 
     @Test func `lets a check pass what another set may have`() async {
+        // The job uses the pool `theirs`, which is not in the file and would be pruned. With
+        // `--set`, that pool may belong to another set.
         let check = "apply --check -f jobs.yaml --prune --prune-kind pool"
         #expect(await fake(answering: "").rota(line: check) == .failed)
         #expect(await fake(answering: "").rota(line: check + " --set shop") == .done)

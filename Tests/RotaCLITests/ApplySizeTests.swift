@@ -7,7 +7,9 @@ import Vocabulary
 @testable import RotaCLI
 
 @Suite struct `Manifests that are too large for one apply` {
-    /// Each comes after the next, so that the order of their names would not do.
+    /// Five jobs of 850,000 bytes, which together exceed the 4 MiB that one apply accepts.
+    ///
+    /// Each runs after the next, so the order of their names is not a valid order to apply them in.
     private static let jobs: [Value] = (1...5).map { number in
         let input = Value.string(String(repeating: "x", count: 850_000))
         let spec: Value = ["shell": ["command": "cat", "input": input]]
@@ -35,6 +37,7 @@ import Vocabulary
         }
     }
 
+    /// The timeout is 15 seconds, plus one for every 16 KiB of the request.
     @Test(arguments: [(0, 15), (1 << 19, 47)])
     func `get a timeout that depends on the size of each part`(bytes: Int, seconds: Int) async {
         let fake = cluster(files: ["/part.json": Wire.json(job("a", bytes: bytes))])
@@ -67,7 +70,7 @@ import Vocabulary
 
     @Test func `are split by the store's write size for many small ones`() {
         let parts = ApplySize.batches(of: (0..<5_000).map { job("j\($0)") })
-        // The parts are limited by what the store writes for each job, not by the manifests' size.
+        // A part holds 512 KiB, and each job counts as its manifest plus 256 bytes in the store.
         #expect(parts.count == 4 && parts.joined().count == 5_000)
     }
 
@@ -78,7 +81,7 @@ import Vocabulary
             let written = part.flatMap {
                 [$0.text("name")] + DeletionOrder.dependencies(by: SpecTree($0["spec"] ?? [:]))
             }
-            // A part rewrites at most two of the large parents.
+            // Only two parents of 200,000 bytes fit into the 512 KiB of a part.
             #expect(Set(written).count { $0.hasPrefix("a") } <= 2, "\(written)")
         }
     }

@@ -57,12 +57,13 @@ import Vocabulary
             "{command: x, files: {a: {file: '\(path)'}, b: {file: '\(path)'}}}",
             files: [
                 "/jobs/.git/config": "x", "/jobs/link": "x", "/jobs/link/key": "x",
+                // Attached twice, this just exceeds the limit of 256 KiB for all files together.
                 "/jobs/half": String(repeating: "x", count: 131_073),
             ]
         )
         fake.state.withLock {
             $0.links["/jobs/link"] = "/"
-            $0.files["/jobs/latin"] = ([0x63, 0xE9], 0o600)
+            $0.files["/jobs/latin"] = ([0x63, 0xE9], 0o600)  // "cé" in Latin-1.
         }
         #expect(await fake.rota("apply", "-f", "/jobs/a.yaml") == .failed)
         #expect(fake.errors.contains("job/"))
@@ -76,6 +77,7 @@ import Vocabulary
             files: ["/jobs/b.yaml": "{name: b, spec: {shell: x, after: a}}"]
         )
         #expect(await fake.rota(line: "apply --check -f /jobs") == .failed)
+        // `gone.sh` is named twice, but reported once.
         let faults = ["No such file", "cannot attach \"../key\"", "job/a: spec/shell/nice: "]
         let lines = fake.output.split(separator: "\n")
         #expect(lines.count == faults.count, "\(fake.output)")

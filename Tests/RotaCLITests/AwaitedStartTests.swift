@@ -101,6 +101,7 @@ import Testing
     }
 
     @Test func `a start that may still be pending is not mistaken for cancelled`() async {
+        // The awaited start has the id 7. `listed` has it; `cut` is truncated without it.
         let listed = Canned.list(#"{"id":7,"instant":"2026-11-20T11:55:00Z","attempt":1}"#)
         let cut = #"{"items":[{"id":6,"instant":"2026-11-20T11:00:00Z"}],"more":true}"#
         let inconclusiveAnswers: [[String: [ClientResponse]]] = [
@@ -111,6 +112,7 @@ import Testing
             // Release 0.1.0 lists no starts.
             ["GET /v1/jobs/etl": [Canned.json(Canned.job("etl"))]],
         ]
+        // The run appears only after 30 polls, while the graph suggests a cancelled start.
         let late = [
             Self.runs: Array(repeating: empty, count: 30) + [retried],
             Self.graph: [step("not-run")],

@@ -107,6 +107,7 @@ import Vocabulary
         let counts = ManifestKind.allCases.map { #""\#($0.rawValue)s":2"# }.joined(separator: ",")
         let page = Canned.json(#"{"page":{"objects":"L","counts":{\#(counts)}},"next":null}"#)
         let routes = Self.pages.merging(["GET /v1/cluster/backup?cursor=a": page]) { $1 }
+        // One prints the summary for people, and the other prints JSON for programs.
         let people = FakeSystem(answer: Canned.routes(routes))
         let programs = FakeSystem(answer: Canned.routes(routes))
         #expect(await people.rota("cluster", "backup", path, "--yes") == .done)
@@ -129,6 +130,7 @@ import Vocabulary
 
     @Test func `is checked for size first, unless the master cannot do that`() async {
         var routes = Self.pages
+        // Only pages above 512 KiB are checked.
         let list = String(repeating: "L", count: 600_000)
         routes["GET /v1/cluster/backup?cursor=a"] = Canned.json(
             #"{"page":{"objects":"\#(list)"},"next":null}"#
@@ -142,6 +144,7 @@ import Vocabulary
         #expect(await refusing.rota("cluster", "restore", path) == .failed)
         #expect(refusing.errors.contains("job big of tenant shop (9 bytes).\n  Try: raise it"))
         #expect(refusing.calls.count == 1)
+        // A master of release 0.2.0 lacks the route, and the restore goes on without the check.
         routes["POST /v1/cluster/restores:check"] = Canned.problem(404, "Not found")
         let old = FakeSystem(answer: Canned.routes(routes))
         #expect(await old.rota("cluster", "restore", path) == .done)

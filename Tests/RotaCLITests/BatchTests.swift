@@ -56,6 +56,7 @@ import Vocabulary
     }
 
     @Test func `answers do not depend on chunk boundaries`() async {
+        // The same questions come from standard input and, without a final newline, from a file.
         let whole = await run(Self.questions + "\n")
         let fake = FakeSystem(files: ["/q.jsonl": Self.questions])
         await fake.rota("job", "next", "--batch", "/q.jsonl")

@@ -90,7 +90,8 @@ import Vocabulary
         await fake.rota("calendar", "show", "cn-workdays", "--year", "2026", "-o", "json")
         let shown = try JSON.parse(Array(fake.output.utf8))
         let days = (shown["days"]?.array ?? []).compactMap(\.string)
-        // 261 weekdays, a Saturday more, six of a holiday's nine days and 1 October less.
+        // There are 261 weekdays and one working Saturday, less the six weekdays of a nine-day
+        // holiday and 1 October.
         #expect(days.count == 255)
         #expect(days.contains("2026-02-14") && !days.contains("2026-02-16"))
         #expect(shown["name"] == "cn-workdays" && shown["year"] == 2026)

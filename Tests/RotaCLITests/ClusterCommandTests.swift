@@ -157,6 +157,7 @@ import Vocabulary
             ])
         )
         #expect(await using.rota("cluster", "key", "use", "2") == .done)
+        // The removal needs a confirmation.
         #expect(await using.rota("cluster", "key", "rm", "1") == .refused)
         #expect(await using.rota("cluster", "key", "rm", "1", "-y") == .done)
         try expectGolden(adding.transcript + using.transcript, named: "cluster-keys.txt")
@@ -180,6 +181,7 @@ import Vocabulary
         )
         #expect(await late.rota("cluster", "key", "list") == .done)
         #expect(await late.rota("cluster", "key", "use", "2") == .conflict)
+        // A key's id is a number that fits in one byte.
         #expect(await late.rota("cluster", "key", "use", "zwei") == .usage)
         #expect(await late.rota("cluster", "key", "rm", "256", "--yes") == .usage)
         #expect(await late.rota("cluster", "key", "add", "-q") == .done)

@@ -59,7 +59,7 @@ struct CommandExit {
         ),
     ]
 
-    /// Those of `command`, by their codes; whatever asks for a yes can be refused.
+    /// The exits of `command`, sorted by code; any command with `--yes` can also be refused.
     static func all(of command: Command) -> [Self] {
         let path = command.path.joined(separator: " ")
         var exits = named.filter { $0.commands.contains(path) }

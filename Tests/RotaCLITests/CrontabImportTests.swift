@@ -78,12 +78,13 @@ import Vocabulary
         #expect(master.commands == all)
         let fewer = Self.reports.split(separator: "\n").dropFirst().joined(separator: "\n")
         let second = system(fewer)
-        // Nothing is overwritten, so that nothing is asked.
+        // No job is overwritten, so no confirmation is needed.
         #expect(await second.rota("job", "import", "crontab") == .done)
         #expect(master.commands == all)
         #expect(second.errors.contains("No longer in the crontab: job/opt-report-north"))
         #expect(second.output.contains("0 jobs imported, 2 unchanged"))
         let last = system("0 3 * * * /opt/report.sh east\n")
+        // Pruning needs a confirmation.
         #expect(await last.rota("job", "import", "crontab", "--prune") == .refused)
         #expect(master.commands == all)
         let pruning = system("0 3 * * * /opt/report.sh east\n")
@@ -100,6 +101,7 @@ import Vocabulary
             ]
             jobs["mine"] = ["schedule": "0 3 * * *", "shell": "/opt/report.sh east"]
         }
+        // The south line is recognized as `opt-report-2`. The east line does not take over `mine`.
         let crontab = "0 2 * * * games /opt/report.sh south\n0 3 * * * games /opt/report.sh east\n"
         let fake = system(crontab)
         await fake.rota("job", "import", "crontab", "--user-field", "--yes")
@@ -143,6 +145,7 @@ import Vocabulary
     }
 
     @Test func `jobs run as the caller, unless that is root or a user is named`() async {
+        // Returns the imported job's `user` and its `LOGNAME`.
         func user(_ caller: String, _ more: String...) async -> [String?] {
             let fake = FakeSystem(input: "0 4 * * * id -un\n")
             fake.state.withLock { $0.caller = caller }
@@ -179,6 +182,8 @@ import Vocabulary
     }
 
     @Test func `this machine's time zone is found wherever it is set, and always printed`() async {
+        // Returns the job's zone for this `TZ`, /etc/localtime link and /etc/timezone file, or
+        // "none" if the import prints no job.
         func zone(_ setting: String?, link: String? = nil, file: String? = nil) async -> String {
             let fake = FakeSystem(
                 environment: ["TZ": setting],

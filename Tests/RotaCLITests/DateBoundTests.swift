@@ -5,7 +5,7 @@ import Testing
 @Suite struct DateBoundTests {
     private static let days: [(zone: String, date: String, first: String)] = [
         ("UTC", "2026-04-05", "2026-04-05T00:00:00Z"),
-        // Clocks go back at 3 in the morning, which is after midnight there and UTC's before.
+        // Clocks go back at 03:00, between local midnight and midnight UTC; the old offset applies.
         ("Australia/Sydney", "2026-04-05", "2026-04-04T13:00:00Z"),
         ("Australia/Sydney", "2026-10-04", "2026-10-03T14:00:00Z"),
         ("Australia/Sydney", "2026-10-05", "2026-10-04T13:00:00Z"),
@@ -18,7 +18,7 @@ import Testing
         ("America/Sao_Paulo", "2019-02-17", "2019-02-17T03:00:00Z"),
         // Midnight came twice: the first counts.
         ("America/Havana", "2026-11-01", "2026-11-01T04:00:00Z"),
-        // A day that was left out: it ends as it begins.
+        // This day was skipped entirely, so it begins at the same instant as the next one.
         ("Pacific/Apia", "2011-12-30", "2011-12-30T10:00:00Z"),
     ]
 

@@ -36,12 +36,14 @@ import Vocabulary
     }
 
     @Test func `refuses a folder with foreign files`() {
+        // A folder may be used if it has the marker file, or nothing but the context's own files.
         let folders = [[], ["lock"], ["made-by-rota-dev", "store.db"], ["store.db"], [".git"]]
         #expect(folders.map(DevPlan.mayUseFolder) == [true, true, true, false, false])
     }
 
     @Test func `has every node that its folder has had`() {
         #expect(DevPlan.nodeCount(among: ["token", "m1"]) == 0)
+        // The highest node number counts, up to the limit of 9 nodes.
         #expect(DevPlan.nodeCount(among: ["n1", "n3", "m1", "n77"]) == 3)
     }
 }

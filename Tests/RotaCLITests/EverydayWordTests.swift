@@ -31,6 +31,7 @@ import Vocabulary
         ] as [(String, String?)]
     )
     func `is parsed as a time relative to now`(text: String, expected: String?) throws {
+        // This is a Monday. Each expected value is a day and a time in the same month.
         let now = try #require(Instant(rfc3339: "2027-01-04T10:00:00Z"))
         let reader = TimeReader(now: now, zone: "UTC", zones: ZoneCatalog { _ in nil })
         #expect(

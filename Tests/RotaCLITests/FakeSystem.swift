@@ -274,6 +274,7 @@ enum Canned {
     /// Answers by `METHOD /path?query`, the longest route that the call begins with.
     static func routes(_ routes: [String: ClientResponse]) -> FakeSystem.Answer {
         { call throws(APITransportError) in
+            // Remove the scheme and the host from the URL.
             let path = call.url.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }
             let request = "\(call.method) \(path)"
             let found = routes.filter { request.hasPrefix($0.key) }.max {

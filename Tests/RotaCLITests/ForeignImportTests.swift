@@ -16,6 +16,7 @@ import Vocabulary
             "/units/b.timer": "[Timer]\nOnCalendar=weekly\n", "/empty.json": "[]", "/bad.json": "{",
         ]
         fake.state.withLock { $0.files = files.mapValues { (Array($0.utf8), 0o644) } }
+        // `b.timer` is refused, because it has no service.
         #expect(await fake.rota(line: "job import systemd /units --plan") == .failed)
         #expect(
             await fake.rota(
@@ -31,6 +32,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "foreign-import.txt")
     }
 
+    /// Two CronJobs: first `tidy`, and then `sweep`, which is refused because it needs `DIR`.
     private let cronJobs = ["tidy": "/opt/tidy", "sweep": "rm $DIR"].sorted(by: >).map {
         """
         kind: CronJob

@@ -44,6 +44,7 @@ import Vocabulary
         {"o":4,"t":"2026-11-20T12:00:00Z","s":"err","l":"a \\"quote\\" and \\n more"}
         """
 
+    /// A response with `count` starts, a minute apart; `from` and `next` are minutes since 1970.
     private static func backfill(_ count: Int, from: Int = 0, next: Int? = nil) -> String {
         let items = (from..<(from + count)).map { number in
             let at = Instant(unixSeconds: Int64(number) * 60)
@@ -168,7 +169,7 @@ import Vocabulary
         for (line, output) in await outputs("yaml") {
             let documents = (try? YAML.parse(Array(output.utf8))) ?? []
             #expect(!documents.isEmpty, "\(line): \(output)")
-            // Two objects in one document are one with members of both.
+            // Two objects without `---` between them would parse as one with the fields of both.
             #expect(documents.allSatisfy { $0.object != nil }, "\(line): \(output)")
         }
     }
@@ -198,6 +199,7 @@ import Vocabulary
     @Test func `a backfill in parts is reported as one`() async throws {
         let fake = FakeSystem(answer: { call throws(APITransportError) in
             let body = (try? JSON.parse(call.body)) ?? .null
+            // The plan has 1,200 starts; any other request gets the part that it asks for.
             if body["plan"] == true { return Canned.json(Self.backfill(1_200)) }
             let from = body["from"]?.string.flatMap { Instant(rfc3339: $0) } ?? .epoch
             let first = from == Instant(rfc3339: "1970-01-01T00:00:00Z") ? 0 : from.unixSeconds / 60
@@ -227,6 +229,7 @@ import Vocabulary
     }
 
     @Test func `a truncated log is not printed as JSON`() async {
+        // `log` lacks the closing line that marks the end of a page.
         let fake = FakeSystem(answer: { _ throws(APITransportError) in Canned.json(Self.log) })
         #expect(await fake.rota("run", "logs", Self.id, "-o", "json") == .unreachable)
         #expect((try? JSON.parse(Array(fake.output.utf8))) == nil)

@@ -19,7 +19,7 @@ import Testing
     }
 
     private func changed(_ fake: FakeSystem) -> [String] {
-        // This master is of a release that takes one edit at a time.
+        // This master has no `/edits` route, so the command falls back to one request for each job.
         fake.calls.filter { $0.method != "GET" && !$0.url.contains(/dry_run|edits/) }.map { call in
             call.url.replacing("http://m1/v1/jobs/", with: "").replacing("%2F", with: "/")
         }
@@ -66,6 +66,7 @@ import Testing
         })
         await fake.rota(line: "job rm c1 c2 c3 c4 --yes")
         #expect(changed(fake) == ["c4", "c3", "c2", "c1"])
+        // c4 and c3 were deleted before c2, which raised its version from 1 to 3.
         #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c2  If-Match: "3""#))
         // After another user's edit, the original version is sent, which a master would refuse.
         let last = isEdited ? 1 : 4

@@ -133,6 +133,10 @@ import Vocabulary
         }
     }
 
+    /// Each row has this user's spec, the other user's, and the number of conflicts between them.
+    ///
+    /// Both start from the spec of `Master.Job`. A field conflicts if both users have changed or
+    /// removed it, with different results.
     @Test(
         arguments: [
             (#"{"owner":"li"}"#, #"{"schedule":"0 3 * * *","retries":{"limit":2}}"#, 1),
@@ -195,6 +199,7 @@ import Vocabulary
             #expect(await RotaProgram.run(words + ["--from-saved"], in: fake.system) == .notFound)
             fake.state.withLock { $0.edit = { $0.replacing("ops", with: "li") } }
             #expect(await RotaProgram.run(words, in: fake.system) == .conflict, "\(way)")
+            // A saved edit consists of two files: the draft, and the spec that it started from.
             #expect(fake.state.withLock { $0.files.count } == before + 2, "\(way)")
         }
     }

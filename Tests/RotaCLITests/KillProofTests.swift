@@ -9,7 +9,9 @@ import Vocabulary
         #"{"cause":"node-silent","detail":"n2 is silent.","hint":"start n2"}"#
     private let id = Canned.runID
 
-    /// `unconfirmed`: `nil` as from a master of release 0.2.0.
+    /// The JSON of a run, with `unconfirmed` as the JSON of the field of that name.
+    ///
+    /// `"null"` means that the end is confirmed. `nil` omits the field, as a 0.2.0 master does.
     private func run(
         _ state: String,
         unconfirmed: String? = "null",
@@ -72,6 +74,7 @@ import Vocabulary
 
     @Test func `is ordered for a lost run that no node has taken over yet`() async {
         let closed = run("lost", unconfirmed: Self.doubt)
+        // This removes the time at which the run finished.
         let fake = master(closed.replacing(#""2026-11-20T11:55:31.100Z""#, with: "null"))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
         #expect(fake.calls.filter { $0.method == "POST" }.count == 1)

@@ -40,6 +40,9 @@ import Vocabulary
         status: 201
     )
 
+    /// A master with one run in the state `run`, whose log requests get `chunks` in turn.
+    ///
+    /// The chunk "CUT" breaks the connection, and "HANG" waits until the request times out.
     private func following(
         _ trouble: FlakyMaster,
         run: String = "succeeded",
@@ -62,6 +65,8 @@ import Vocabulary
     @Test func `ranges are printed verbatim, and a truncated one is not mistaken for the end`()
         async
     {
+        // `o` is an offset and `s` a stream. A line has its text in `l`; a range announces `n` raw
+        // bytes, here `{"n":1}`, a newline and `x`, which must not be parsed as JSON.
         let body = """
             {"o":0,"s":"out","n":9}
             {"n":1}

@@ -21,6 +21,7 @@ import Testing
         var count = 0
         for file in try ProductText.all() {
             for line in file.lines(with: "rota ") {
+                // Match "rota" unless it ends a longer word or a path, and capture what follows.
                 let matches = line.matches(of: /(?:^|[^\w\/.-])rota ([a-z][a-z -]*)/)
                 for match in matches where !noCommands.contains(where: match.1.hasPrefix) {
                     let words = match.1.split(separator: " ").prefix { !$0.hasPrefix("-") }
@@ -29,6 +30,7 @@ import Testing
                 }
             }
         }
+        // This fails if the search stops finding the commands.
         #expect(count > 200)
     }
 }

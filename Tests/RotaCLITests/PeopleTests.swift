@@ -3,6 +3,7 @@ import RotaCLI
 import Testing
 
 @Suite struct `A command that would create a tenant` {
+    /// A master that creates the misspelt tenant `shpo`, unless the request tells it to refuse.
     private func system(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeSystem {
         FakeSystem(
             terminals: terminals,
@@ -21,6 +22,7 @@ import Testing
         )
     }
 
+    /// The first request is refused; a second one is sent only if the user agrees.
     @Test(arguments: [("y\n", ExitCode.done, 2), ("\n", .refused, 1)])
     func `asks first on a terminal`(input: String, code: ExitCode, calls: Int) async {
         let fake = system(terminals: [.input, .errors], typing: input)

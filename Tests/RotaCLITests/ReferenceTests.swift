@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct `The reference of rota` {
     @Test func `matches its command table`() throws {
-        // What follows a semicolon is about single commands, and stands under those.
+        // The text after a semicolon concerns single commands, and is listed under them instead.
         let codes = ExitCode.allCases.map {
             ["\($0.rawValue)", String($0.meaning.prefix { $0 != ";" })]
         }

@@ -138,6 +138,7 @@ import Vocabulary
     }
 
     @Test func `cancelling starts terminates although more keep coming`() async {
+        // The first response sets the target: one cancelled start and two left make three.
         let fake = FakeSystem(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
         #expect(fake.errors.contains("2 more starts arrived during the cancellation"))
@@ -187,6 +188,8 @@ import Vocabulary
                 "GET /v1/runs/\(id)/log": [Canned.json("")],
             ],
             chunks: [
+                // Each inner array is one connection, which "CUT" breaks. A new connection sends
+                // the lines at the last offset again, and those must not be printed twice.
                 [line(0, "one") + line(3, "two").dropLast(7), "\"two\"}\n" + line(6, ""), "CUT"],
                 // Empty lines share an offset where newlines are not counted.
                 [
@@ -274,6 +277,7 @@ import Vocabulary
         await fake.rota("run", "logs", "01JD8ZQ4V0000000000000000B")
         // A page is asked for while the one before is printed, so the two have no order.
         let lines = fake.transcript.split(separator: "\n", omittingEmptySubsequences: false)
+        // The requests, which begin with `>>`, are therefore moved to the front.
         let apart = lines.filter { $0.hasPrefix(">>") } + lines.filter { !$0.hasPrefix(">>") }
         try expectGolden(apart.joined(separator: "\n"), named: "run-logs.txt")
     }

@@ -123,6 +123,7 @@ import Vocabulary
         }
         let four = await told(4)
         #expect((0..<4).allSatisfy { four.contains("job/b: spec/f\($0): wrong") }, "\(four)")
+        // Five errors are shown, and the rest are counted.
         #expect(await told(9).contains("spec/f4: wrong; and 4 more)"))
     }
 }

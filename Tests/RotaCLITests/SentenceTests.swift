@@ -11,6 +11,7 @@ import Vocabulary
         let job = Canned.json(Canned.job("etl"))
         let fake = FakeSystem(answer: { _ in job })
         #expect(await fake.rota(line: line) == .done)
+        // `add` and `set` send the cron form; `explain` prints the next times.
         #expect(fake.transcript.contains("30 9 * * MON-FRI") || fake.output.contains("T09:30:00Z"))
     }
 

@@ -16,6 +16,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
 
 @Suite struct `Setting a field` {
     @Test(arguments: [
+        // A text field takes its value literally; other fields parse it as JSON if they can.
         ("owner=007", #"{"owner":"007"}"#),
         ("description=[1]", #"{"description":"[1]"}"#),
         ("shell.umask=277", #"{"shell":{"umask":"277"}}"#),
@@ -32,11 +33,13 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("sql.once=true", #"{"sql":{"once":true}}"#),
         ("retries=3", #"{"retries":3}"#),
         (#"timeout="20m""#, #"{"timeout":"20m"}"#),
+        // A few text fields, such as this one, still parse `null` and quoted strings as in 0.2.0.
         ("message.key=null", #"{"message":{"key":null}}"#),
         (#"message.key="{{instant}}""#, #"{"message":{"key":"{{instant}}"}}"#),
         ("description=null", #"{"description":"null"}"#),
         (#"parameters={"nodes":{"max":3}}"#, #"{"parameters":{"nodes":{"max":3}}}"#),
         ("timeout=null", #"{"timeout":null}"#),
+        // Invalid values and unknown fields are sent as written, for the master to reject.
         ("labels=[a,b]", #"{"labels":"[a,b]"}"#),
         ("overlap=allow:0", #"{"overlap":"allow:0"}"#),
         ("timout.of.later=3", #"{"timout":{"of":{"later":3}}}"#),
@@ -45,6 +48,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
     }
 
+    /// Each row has the edits, the spec of the job, and the merge patch, in which `null` removes.
     @Test(arguments: [
         (["retries=3", "retries.backoff=5s"], "{}", #"{"retries":{"limit":3,"backoff":"5s"}}"#),
         (
@@ -69,6 +73,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ),
         (["after.b=failed"], #"{"after":"a"}"#, #"{"after":{"a":"succeeded","b":"failed"}}"#),
         (["after.a="], #"{"after":["a","b"]}"#, #"{"after":{"a":null,"b":"succeeded"}}"#),
+        // A whole mapping replaces the short form, unless it removes a key as in the next row.
         ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"b":"failed"}}"#),
         (
             [#"after={"a":null}"#], #"{"after":["a","b"]}"#,

@@ -32,6 +32,7 @@ import Testing
     }
 
     @Test func `every command of the table is implemented`() async {
+        // These commands have no entry in `RotaTable.verbs`.
         let own = ["version", "help", "completion", "schema", "__complete"]
         let names = table.commands.map { $0.path.joined(separator: " ") }
         let handled = RotaTable.verbs.map { $0.command.path.joined(separator: " ") }

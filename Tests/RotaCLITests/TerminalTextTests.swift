@@ -8,6 +8,7 @@ import Vocabulary
 
 @Suite struct `A sentence on a terminal` {
     @Test(arguments: [
+        // The width is 20 columns. Color codes take none, and a Chinese character takes two.
         ("due  one two three four five", "due  one two three\n     four five"),
         ("\u{1B}[1mdue\u{1B}[0m  one two three", "\u{1B}[1mdue\u{1B}[0m  one two three"),
         ("due  一二三 四五六 七八", "due  一二三 四五六\n     七八"),
@@ -45,6 +46,7 @@ import Vocabulary
     }
 
     @Test func `can be filtered by a column's former name`() throws {
+        // `of` is the former name of the column SUBJECT.
         let filter = try RowFilter("of:a", over: [.fixed("SUBJECT")])
         #expect(filter.matches([Cell("a")]) && !filter.matches([Cell("b")]))
     }

@@ -28,6 +28,7 @@ import Vocabulary
         ("0:10:30", "2026-11-20T23:10:30Z", "2026-11-21T23:10:30Z"),
         ("00:30", "2026-11-20T23:30:00Z", "2026-11-21T23:30:00Z"),
         ("1h30m", "2026-11-20T22:00:00Z", "2026-11-21T01:00:00Z"),
+        // Looking back stops at 1970.
         ("30000d", "1970-01-01T00:00:00Z", "2109-01-09T23:30:00Z"),
     ])
     func `is resolved forwards or backwards, as its option requires`(
@@ -93,6 +94,7 @@ import Vocabulary
     @Test func `is what every option for a time takes`() {
         let names = ["since", "until", "at", "from", "to", "deadline", "before"]
         for command in RotaTable.table.commands {
+            // The options for a sender or a recipient (WHO), such as --to, are not times.
             for option in command.options where option.valueName != "WHO" {
                 let isTime = names.contains(option.name) || option.valueName == "TIME"
                 #expect(isTime == (option.source == TimeOption.source), "\(command.path) \(option)")

@@ -62,6 +62,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Environment, options, whether output is a terminal, and whether it is coloured.
             (["NO_COLOR": "1"], [], true, false), (["NO_COLOR": ""], [], true, true),
             ([:], [], true, true), ([:], [], false, false), (["TERM": "dumb"], [], true, false),
             (["FORCE_COLOR": "1"], [], false, true), (["CLICOLOR_FORCE": "0"], [], false, false),
@@ -390,6 +391,7 @@ import Vocabulary
             "GET /v1/jobs/etl/history": Canned.json(#"{"items":[\#(items)]}"#),
         ])
         await fake.rota("job", "show", "etl")
+        // The lost run has its own line, and the two successes share one as a series.
         #expect(fake.output.contains(/:59.*lost.*on n0\n.*:58.*succeeded +2 .*:57.*last on n1/))
     }
 

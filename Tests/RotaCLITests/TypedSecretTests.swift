@@ -20,6 +20,7 @@ import Testing
         #expect(fake.calls.last?.body.contains(#""value":"hunter2""#.utf8) == true)
     }
 
+    /// A terminal cuts a line at 4,096 bytes, newline included; a second line is refused too.
     @Test(arguments: ["one\ntwo", String(repeating: "x", count: 4_095) + "\n"])
     func `is refused if the terminal may have truncated it`(input: String) async {
         let fake = fake(typing: input)

@@ -38,6 +38,7 @@ import Testing
         let routes = [
             "GET /v1/jobs/pay": Canned.json(Canned.job("pay")),
             "GET /v1/jobs/pay/history": Canned.missing,
+            // This failure would cause a warning, but a master without history is not asked.
             "GET /v1/attention": Canned.json("{}", status: 400),
         ]
         let fake = FakeSystem(answer: Canned.routes(routes))
@@ -45,6 +46,7 @@ import Testing
         #expect(fake.errors.isEmpty && fake.output.contains("pay"))
     }
 
+    // A 403 causes no warning, because an app's token may read its jobs but not their problems.
     @Test(arguments: [(400, true), (403, false)])
     func `says if the job's problems could not be read`(status: Int, isWarned: Bool) async {
         let routes = [

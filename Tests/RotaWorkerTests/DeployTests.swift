@@ -6,6 +6,9 @@ import Testing
 
 @Suite struct `A worker in a deploy` {
     /// `now` and `resumed`, the end of the stall, are seconds since a lease of 5 s began.
+    ///
+    /// After a stall, an expired lease gets 3 s for one more report, but not beyond second 30,
+    /// when the node drops the run. It gets none if a report has already gone unanswered.
     @Test(
         arguments: [
             (4, nil, true, false), (6, nil, false, true), (11, 10, false, false),

@@ -10,11 +10,13 @@ import Testing
             On("mail") { (to: String, run) in run.set("to", to) }.byTimers(keep: .seconds(7_200))
         }
         try await FakeCluster.with(worker) { rota in
+            // The results below belong to these three additions, and then to four cancellations.
             let now = try NewTimer("ada", key: "ran")
             var changes = try await timers.add([now, now, NewTimer(key: "waits", in: .seconds(60))])
             try await rota.advance()
             #expect(try await timers.get("ran")?.results == ["to": "ada"])
             for key in ["waits", "ran", "never"] { changes.append(try await timers.tryCancel(key)) }
+            // This is longer than `keep`, so the finished timer is forgotten.
             try await rota.advance(by: .seconds(10_000))
             changes.append(try await timers.tryCancel("ran"))
             #expect(
@@ -48,6 +50,8 @@ import Testing
         let worker = Worker("shop") {
             On("mail") { run in
                 lastAttempts.withLock { $0.append(run.isLastAttempt) }
+                // Attempt 1 postpones itself, which uses no retry. Attempt 2 commits and then
+                // fails. Attempt 3, the only retry, finds the work committed and so succeeds.
                 if run.attempt == 1 { throw Later(.seconds(600)) }
                 try await run.once { job, instant, _, _ in
                     guards.withLock { $0.insert(job + instant).inserted }
@@ -59,6 +63,7 @@ import Testing
             let key = try await timers.add(NewTimer()).key
             await #expect(throws: Failed.self) { try await rota.advance(by: .seconds(600)) }
             let timer = try await timers.wait(for: key, timeout: .seconds(60))
+            // The results count as incomplete because an earlier attempt did the work.
             #expect(timer.state == "done" && timer.resultsIncomplete)
         }
         #expect(lastAttempts.withLock { $0 } == [false, false, true])

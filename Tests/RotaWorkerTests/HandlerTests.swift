@@ -16,12 +16,14 @@ import Testing
 
     @Test func `passes a handler its payload, and keeps what it reports`() async throws {
         let run = try await worker.test("close", Month(month: "2026-11"))
+        // Progress is capped at 100, and its text is put on one line.
         #expect(run.output == "closing 2026-11\n::progress 100 two lines\n::set pages=40\n")
         #expect(run.results == ["pages": "40"])
     }
 
     @Test func `does not mistake logged text for a result`() async throws {
         let run = try await worker.test("quote")
+        // A leading space keeps each line from being read as a command.
         #expect(run.output == " ::set a=1\r\n ::set b=2\n" && run.results.isEmpty)
     }
 

@@ -35,6 +35,7 @@ import Testing
             try await requireEventually { wasSignalled.load(ordering: .relaxed) }
             second.end()
             StopSignals.unblocking([SIGTERM, SIGINT]) {
+                // SIGINT is ignored again, so it is SIGTERM that ends the process.
                 raise(SIGINT)
                 raise(SIGTERM)
             }

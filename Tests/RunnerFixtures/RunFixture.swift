@@ -62,7 +62,7 @@ package final class RunFixture: Sendable {
 
     deinit {
         loop.stop()
-        // Their ends are no longer reported.
+        // The loop has stopped, so nothing else would reap the spare processes.
         for spare in manager.spareIDs {
             kill(spare, SIGKILL)
             _ = waitpid(spare, nil, 0)
@@ -76,6 +76,7 @@ package final class RunFixture: Sendable {
         return try await report(of: order)
     }
 
+    /// Waits for the report of `order`, and confirms it as recorded, so the manager drops it.
     package func report(of order: RunOrder) async throws -> RunReport {
         try await requireEventually { reports.contains { $0.run == order.grant.run } }
         await manager.recorded(order.grant.run)

@@ -34,6 +34,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
         return events.flatMap { machine.handle($0) }
     }
 
+    /// Podman itself exits with 125 when it fails, but here the task has exited with that code.
     @Test func `ends with the task's own code, even one that podman uses`() throws {
         #expect(
             try actions(Self.normalRun) == [
@@ -48,6 +49,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 
     @Test(arguments: 1...6)
     func `has no exit code if a call fails before the task`(eventCount: Int) throws {
+        // The failure replaces the event at index `eventCount`, and index 2 answers `pull`.
         let reason =
             eventCount == 2
             ? Reasons.endings.pullFailed("r.example/shop/a:1", "no")
@@ -134,6 +136,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 
     @Test func `offers a user a range of unused ids`() throws {
         let user = try #require(try HostUser.named("nobody"))
+        // The two tables are those of user and group ids, with rows of USER:FIRST:COUNT.
         #expect(SubordinateIDs.missing(for: user, in: ["nobody:1:9", "nobody:1:9"]) == nil)
         let range = SubordinateIDs.missing(for: user, in: ["nobody:1:9", "li:90000000:9"])
         #expect(try #require(range).lowerBound >= 90_000_009)

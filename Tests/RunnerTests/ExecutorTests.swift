@@ -34,6 +34,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The handler was seen to end only if the executor was busy, and was idle last.
             ([.busy, .idle], false), ([.busy], true), ([.idle], true), ([.unsupported], true),
             ([.busy, .idle, .busy], true),
         ] as [([ExecutorWatch.Beat], Bool)]
@@ -46,6 +47,7 @@ import Vocabulary
         var watch = ExecutorWatch(startedAt: now)
         for beat in beats { watch.record(beat, at: now) }
         #expect(!watch.mayBeKilled)
+        // Even a refused kill may have had its effect; what follows must not change the result.
         watch.recordKill(isAccepted: false, at: now)
         watch.record(.idle, at: now)
         watch.recordKill(isAccepted: true, at: now)
@@ -56,6 +58,7 @@ import Vocabulary
         // The watch allows 90 s of silence. It allows 90 s of idleness too, or 600 s if the
         // executor was never busy.
         #expect(secondOfGivingUp { _ in .unsupported } == nil)
+        // After `busy`, the response `unsupported` counts as silence.
         #expect(secondOfGivingUp { $0 <= 5 ? .busy : .unsupported } == 95)
         #expect(secondOfGivingUp { _ in .busy } == nil)
         #expect(secondOfGivingUp { _ in .idle } == 600)
@@ -67,6 +70,8 @@ import Vocabulary
 @Suite struct `An executor's response to a run` {
     @Test(
         arguments: [
+            // `nil` means that the run has begun, or may have. A 502 comes from a proxy, so the
+            // run is abandoned, not failed.
             (200, #"{"code": 200}"#, nil), (200, "ok", nil),
             (200, #"{"code": 500, "msg": "busy"}"#, .failed("the executor rejected the run: busy")),
             (

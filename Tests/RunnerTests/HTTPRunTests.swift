@@ -32,6 +32,7 @@ import Vocabulary
         }
         let httpRun = HTTPRunFixture(post, http, secrets: ["KEY": "open{{job}}"])
         #expect(try await httpRun.ending() == .exit(.httpStatus(200)))
+        // The fixture's order is attempt 2, with the fencing token 41.
         let call = try #require(http.calls.first)
         #expect(
             String(decoding: call.body, as: UTF8.self)
@@ -39,6 +40,7 @@ import Vocabulary
         )
         // What a secret holds is no template.
         #expect(call.header("X-Key") == "k open{{job}}")
+        // This is "me:open{{job}}" in Base64.
         #expect(call.header("Authorization") == "Basic bWU6b3Blbnt7am9ifX0=")
         let missing = HTTPRunFixture(post, http)
         #expect(
@@ -47,6 +49,7 @@ import Vocabulary
     }
 
     @Test func `the same request goes to the first address that can be reached`() async throws {
+        // Hosts a and b cannot be reached. Host c responds with an error, so d is not tried.
         let reached = "https://c.example:8443/x/nightly?a"
         let http = RoutedHTTP([reached: (503, ""), "https://d.example/x/nightly?a": (200, "")])
         let post = task("https://a.example/x/{{job}}?a") {
@@ -266,6 +269,7 @@ extension HTTPRunnerTests {
         #expect(call.method == "DELETE" && call.url == "https://a.example/jobs/7")
         #expect(call.header("Authorization") == "Bearer t")
         #expect(call.header("Rota-Callback") == nil)
+        // An address on another server gets no request to cancel.
         let away = RoutedHTTP(["https://a.example/start": (202, "https://b.example/jobs/7")])
         let other = HTTPRunFixture(asynchronous(), away, callback: Self.callbackAddress)
         try await requireEventually { !other.notes.isEmpty }
@@ -282,6 +286,7 @@ extension HTTPRunnerTests {
                 try CallbackOutcome(body: Array(text.utf8))
             }
         }
+        // A message is cut to 1,024 characters, and a body over 64 KiB is refused.
         let long = #"{"state":"failed","message":"\#(String(repeating: "x", count: 60_000))"}"#
         #expect(try CallbackOutcome(body: Array(long.utf8)).message.count == 1_024)
         #expect(throws: ValidationError.self) {
@@ -368,6 +373,8 @@ extension HTTPCall {
 }
 
 /// Answers by URL, with a status and a `Location` if that is not empty; remembers every call.
+///
+/// A URL without a route cannot be reached. `send` ignores the routes, and always returns 204.
 private final class RoutedHTTP: HTTPSending {
     private struct State {
         var calls: [HTTPCall] = []

@@ -154,7 +154,8 @@ import Vocabulary
                 headers: [("Location", "http://127.0.0.2:1/")]
             )
         }
-        // On loopback, so that a broken rule sends nothing to anybody else.
+        // The default rule is only queried. Requests go to a denied loopback address, so that a
+        // broken rule sends nothing to another host.
         #expect(!TaskHost().addresses.allows([169, 254, 169, 254]))
         let host = TaskHost(addresses: try AddressRule("deny 127.0.0.2"))
         let fixture = try RunFixture(host: host)
@@ -164,6 +165,7 @@ import Vocabulary
         let url = "http://127.0.0.1:\(server.port)/"
         let redirected = try await fixture.run(.http(HTTPTask(url: url)))
         #expect(redirected.reason.contains("this node may not reach 127.0.0.2"))
+        // The server got one request, whose redirect was not followed.
         #expect(asked.withLock { $0 } == 1)
         server.stop()
     }

@@ -67,6 +67,7 @@ import Vocabulary
         #expect(call.redirectLimit == 0 && call.decompressesBody)
         #expect(call.timeout == nil && call.isSentOnce)
         #expect(
+            // The attempt, job uid, scheduled time and fence are those of every test order.
             call.headers.map { "\($0.name): \($0.value)" } == [
                 "X-Mine: 1", "User-Agent: rota/\(rotaVersion)",
                 "traceparent: \(order.grant.trace.traceparent)", "Rota-Attempt: 2",
@@ -78,6 +79,7 @@ import Vocabulary
         let part = RunOrder.order(.http(task), shard: Shard(index: 2, of: 3))
         _ = try await fixture.run(part)
         let key = http.calls.last?.headers.first { $0.name == "Idempotency-Key" }?.value
+        // A shard's key ends with its index and the number of shards.
         #expect(key?.hasSuffix("08:00:00Z/2/3") == true)
         let traces = http.calls.last?.headers.filter { $0.name.lowercased() == "traceparent" }
         #expect(traces?.map(\.value) == ["mine"])
@@ -131,6 +133,7 @@ import Vocabulary
             #expect(report.state == .failed && report.reason.contains("{{parameters.id}}"))
         }
         #expect(http.calls.isEmpty)
+        // An empty value is allowed if it is the parameter's default.
         #expect(try await run("", default: "").state == .succeeded)
         #expect(http.calls.map(\.url) == ["http://a/v1/accounts/7/sessions/"])
     }

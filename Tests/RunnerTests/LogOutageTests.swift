@@ -40,6 +40,7 @@ struct LogOutageTests {
     ) async throws {
         let fixture = try RunFixture(sink: sink)
         let file = fixture.folder + "/go"
+        // The outage begins once the 7 bytes of "before\n" are stored.
         let order = waiting(for: file, then: "seq 1 2000; sleep 0.3; seq 2001 4000")
         await fixture.manager.start(order)
         try await requireEventually {
@@ -198,8 +199,10 @@ struct LogOutageTests {
             log.failed(work, outage, at: now, .epoch)
             now = log.isComplete ? now : try #require(log.retryAt)
         }
+        // The first retry after 60 seconds gives up, and retries are up to 5 seconds apart.
         #expect((60...66).contains(end.duration(to: now).components.seconds))
         #expect(log.isAbandoned && log.isComplete && log.lostBytes == 7)
+        // The remnant finds the stored end, notes the 7 lost bytes of "second\n", and closes.
         let rest = log.remnant(at: .epoch)
         rest.finish(at: now, .epoch)
         guard let find = rest.next(at: now), case .findEnd = find else {
@@ -226,6 +229,7 @@ struct LogOutageTests {
         try begin("first")
         print("second")
         let work = try next()
+        // The store has only 2 of the 6 bytes that it had accepted.
         log.failed(work, .gap(run, from: 2, to: 6), at: now, .epoch)
         now = try #require(log.retryAt)
         let again = log.next(at: now)
@@ -266,6 +270,7 @@ struct LogOutageTests {
         throws
     {
         try begin("first")
+        // These 400,000 bytes exceed two batches of 192 KiB, at which the log counts as full.
         for _ in 0..<40 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.isFull && !log.hasCapacity)
         let work = try next()

@@ -10,6 +10,7 @@ import Vocabulary
 @testable import RunnerFixtures
 
 @Suite(.tags(.integration)) struct `A log store` {
+    /// An `error` of `nil` is a call that hangs; `.closed` concerns one log, and not the store.
     @Test(
         arguments: [
             (LogError.unavailable("down"), true), (.full("no room"), true),
@@ -28,6 +29,7 @@ import Vocabulary
         let start = SystemClock.monotonic
         var now = start
         var append = health.begin(.storeCall("append"), at: now)
+        // The report must come at least 15 s before a log is abandoned, but not in the first 20 s.
         while start.duration(to: now) < RunLog.retryTimeout - .seconds(15) {
             now = now.advanced(by: RunLog.longestPause)
             if let error {

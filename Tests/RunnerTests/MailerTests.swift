@@ -15,9 +15,10 @@ import Vocabulary
     init() throws {
         folder = try TestFolder()
         let spool = try folder.make("spool", mode: 0o777) + "/mail"
+        // This sendmail records its user, its limit of open files, its arguments and the mail.
         let script = "#!/bin/sh\n{ id -un; ulimit -n; echo \"$@\"; cat; } >\(spool)\n"
         try folder.write(script, to: "bin/sendmail", mode: 0o755)
-        try folder.make("bin")
+        try folder.make("bin")  // The folder exists; this lets other users enter it.
     }
 
     private func send(

@@ -10,6 +10,7 @@ import Vocabulary
 
 @Suite(.cleansUp, .tags(.integration)) struct `A missing interpreter` {
     @Test(arguments: [
+        // `[[ a ]]` needs bash itself, while `:` succeeds in any shell.
         ("bash", "/bin", "[[ a ]]", true), ("bash", "/nowhere", ":", true),
         ("python3", "/nowhere", ":", false),
     ])

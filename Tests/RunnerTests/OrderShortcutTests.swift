@@ -17,6 +17,7 @@ import Vocabulary
         let job = Job(spec: order.spec)
         order.body = StoredBody(JobDocument.encodeBody(job), of: job)
         #expect(order.isSmall && RunnerRequest.start(order).line == line)
+        // A change discards the cached bytes, and an order without them does not count as small.
         order.spec.timeout = .seconds(7)
         #expect(
             !order.isSmall && RunnerRequest(line: RunnerRequest.start(order).line) == .start(order)

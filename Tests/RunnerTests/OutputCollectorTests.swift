@@ -55,6 +55,7 @@ import Vocabulary
         for length in [65_535, 65_536, 65_537, 131_072, 150_000] {
             let long = Array(repeating: UInt8(0x61), count: length)
             let text = Array("a\n".utf8) + long + Array("\nb\n".utf8)
+            // The line `a`, the full pieces of the long line, its remainder if any, and `b`.
             let expected =
                 [1] + Array(repeating: 65_536, count: length / 65_536)
                 + (length.isMultiple(of: 65_536) ? [] : [length % 65_536]) + [1]
@@ -91,6 +92,7 @@ import Vocabulary
 
     @Test func `a secret is masked, even across a split`() {
         let secret = Array("hunter2".utf8)
+        // Lines are split at 65,536 bytes. The input is also cut, three bytes into the secret.
         for place in 65_520...65_540 {
             var collector = OutputCollector(mask: SecretMask([secret]))
             let line = Array(repeating: UInt8(0x61), count: place) + secret + [0x62, 0x0A]
@@ -127,6 +129,7 @@ import Vocabulary
         #expect(kept[..<gap].elementsEqual((0..<gap).map { "out \($0)" }))
         let tail = kept.count - gap - 1
         #expect(kept.suffix(tail).elementsEqual((300_000 - tail..<300_000).map { "out \($0)" }))
+        // Each dropped line counts with its digits and its newline.
         let missing = (gap..<300_000 - tail).reduce(0) { $0 + "\($1)".utf8.count + 1 }
         #expect(kept[gap].hasPrefix("note \(missing) bytes are missing here"))
         #expect(collector.isEmpty)

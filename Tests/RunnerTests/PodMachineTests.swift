@@ -103,6 +103,7 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript()
         run.respondWithEach(waiting)
         #expect(run.machine.call == .read)
+        // `startWithin` passes. The machine then reads once more before it deletes the Pod.
         run.respond(.done(try #require(waiting.last)), after: 20)
         run.respondWithEach(waiting.suffix(1))
         #expect(run.machine.call == .delete(uid: PodState(pods[0]).uid))
@@ -120,10 +121,12 @@ private func recorded(_ name: String) throws -> [Value] {
         run.machine.isKilled = true
         run.respond(.unanswered("away"), after: 59)
         run.respondWithEach(pods[(before.endIndex - 1)...before.endIndex])
+        // After a failed expiry, the machine reads the Pod again and tries a deletion instead.
         #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .delete(uid: uid)])
         run.machine.grace = .seconds(9)
         #expect(run.ending == nil && run.machine.call == .delete(uid: uid, grace: .seconds(9)))
         run.respondWithEach(pods[before.endIndex...])
+        // An expiry sets the Pod's deadline to one second.
         #expect(run.ending == .overdue(.code(137), .seconds(1)))
     }
 
@@ -141,6 +144,7 @@ private func recorded(_ name: String) throws -> [Value] {
     @Test func `is never created again once it has been there`() {
         var run = Transcript(startWithin: .seconds(300))
         run.respond(.unanswered("cut"))
+        // An unanswered creation can take effect for 30 s; only then may it be repeated.
         run.respond(.missing, after: 30)
         for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.respond(answer) }
         #expect(run.calls == [.create, .read, .create, .read, .read] && run.ending == .vanished)
@@ -149,6 +153,7 @@ private func recorded(_ name: String) throws -> [Value] {
     @Test(arguments: [0, 1], [false, true])
     func `is abandoned without a reply only if no request left`(seen: Int, wasSent: Bool) throws {
         var run = Transcript()
+        // The failing request is the creation if `seen` is 0, and the opening of the gate if 1.
         run.respondWithEach(try recorded("good").prefix(seen))
         for _ in 1...3 {
             run.respond(wasSent ? .unanswered("away") : .deferred("away"), after: 999)
@@ -161,6 +166,7 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript()
         run.respondWithEach(pods[...3])
         let older = run.machine.handle(copy: PodState(pods[0]), at: run.now)
+        // By this copy `startWithin` has passed, but a real read shows that the Pod has started.
         _ = run.machine.handle(copy: PodState(pods[3]), at: run.now + .seconds(30))
         run.respond(.done(pods[4]), after: 30)
         #expect(older == nil && run.calls.last == .read && run.machine.call == .read)
@@ -172,6 +178,7 @@ private func recorded(_ name: String) throws -> [Value] {
         run.respondWithEach([pod])
         for _ in 1...3 {
             #expect(run.reasonForLeaving == nil)
+            // A copy is not contact with Kubernetes, so three rounds reach the limit of 60 s.
             _ = run.machine.handle(copy: PodState(pod), at: run.now)
             run.respond(.refused("Unauthorized"), after: 20)
         }
@@ -184,6 +191,7 @@ private func recorded(_ name: String) throws -> [Value] {
         run.respond(.unanswered("cut"))
         run.machine.isKilled = true
         run.respond(.missing, after: 29)
+        // The creation can take effect until 30 s. This read is sent at 29 s and answered at 38 s.
         _ = run.machine.begin(.read, at: run.now)
         run.respond(.missing, after: 9)
         #expect(run.ending == nil && run.machine.mayHaveStarted)
@@ -223,6 +231,7 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.machine.logError == "away")
     }
 
+    /// An eviction counts if it is recorded within the Pod's grace plus 10 s after the exit.
     @Test(arguments: [(5, true), (600, false)])
     func `is not disrupted by an eviction long after its exit`(delay: Int, isDisrupted: Bool) {
         let end = Instant(unixSeconds: 1_000)
@@ -258,12 +267,14 @@ private func recorded(_ name: String) throws -> [Value] {
         )
         var run = Transcript(isAdopted: isAdopted)
         run.machine.isKilled = true
+        // In the third round the kill has been failing for 60 s. An adopted Pod is not passed on.
         for _ in 0...2 {
             #expect(run.reasonForLeaving == nil)
             run.respond(.done(pod), after: 30)
             run.respond(.refused("forbidden"))
         }
         #expect(run.reasonForLeaving == (isAdopted ? nil : "forbidden") && run.ending == nil)
+        // The first wait is the Pod's own, and the refusal is reported only once.
         #expect(run.waits.dropFirst() == ["forbidden"])
     }
 
@@ -286,18 +297,21 @@ private func recorded(_ name: String) throws -> [Value] {
         run.respond(.unanswered("cut"))
         run.respond(.done(pods[expired]), after: 99)
         run.respond(.unanswered("cut"))
+        // The waits alternate: the unconfirmed kill, "cut", the unconfirmed kill, "cut".
         #expect(run.reasonForLeaving == nil && run.waits.count == 4)
     }
 
     @Test func `keeps its exit code if it starts at the last moment`() throws {
         let pods = try recorded("good")
         var run = Transcript()
+        // `startWithin` passes just before the Pod starts.
         run.respond(.done(pods[1]), after: 20)
         run.respondWithEach(pods[2...])
         #expect(run.ending == .exit(.code(0)))
     }
 
     @Test func `is missing only if Kubernetes says so`() {
+        // Without Kubernetes' own body, these responses may have come from a proxy.
         #expect(PodResponse(status: 404, body: .null) == .refused("HTTP 404"))
         #expect(PodResponse(status: 200, body: .null) == .unanswered("HTTP 200"))
     }
@@ -354,9 +368,11 @@ private func recorded(_ name: String) throws -> [Value] {
         for _ in 1...3 where run.machine.call == .read { run.respond(.done(pod), after: 60) }
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
         for _ in 1...3 { run.respond(.done(deleted(pod)), after: 60) }
+        // The Kubernetes node in the recordings is named "machine".
         #expect(run.waits.last?.contains("\(words), but the machine machine") == true)
         #expect(run.waits.last?.contains(" -n shop --force, or kill the run twice") == true)
         #expect(run.ending == nil)
+        // A grace period of 0 marks a forced deletion.
         run.respond(.done(deleted(pod, grace: 0)))
         #expect(run.ending == .vanished)
     }
@@ -366,6 +382,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
         var run = Transcript(isAdopted: true)
         if wasDeleted { run.respond(.done(deleted(pod, grace: 60))) }
+        // The kubelet has 10 s to report, counted from when the forced deletion is first seen.
         run.respond(.done(deleted(pod, grace: 0)), after: 30)
         #expect(run.ending == nil)
         run.respond(.done(deleted(pod, grace: 0)), after: 10)

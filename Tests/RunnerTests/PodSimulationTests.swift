@@ -26,6 +26,7 @@ private struct Simulation {
     var exists = false
     var isGated = true
     var isDeleted = false
+    /// The Pod's `activeDeadlineSeconds`; an `expire` request lowers it to 1.
     var deadline = 60
     var startedAt: Duration?
     var exitCode: Int?
@@ -54,14 +55,16 @@ private struct Simulation {
         leavesAtOnce = Bool.random(using: &random)
         workTime = someTime()
         killAt = someTime()
-        kubeletDiesAt = max(someTime(), someTime())
+        kubeletDiesAt = max(someTime(), someTime())  // Usually never.
         nodeLeavesAt = someTime()
+        // Each kind of request has a one in three chance of a fault during some period.
         for request in Request.allCases where Int.random(in: 0..<3, using: &random) == 0 {
             let start = Bool.random(using: &random) ? .zero : someTime()
             let kind = Fault.allCases.randomElement(using: &random) ?? .hangs
             let end = start + someTime()
             faults[request] = (kind, start..<end)
         }
+        // This case is rarely drawn, so every eighth seed has a creation that takes effect late.
         if seed.isMultiple(of: 8) { faults[.create] = (.landsLate, Duration.zero ..< .seconds(1)) }
     }
 
@@ -138,6 +141,7 @@ private struct Simulation {
         let start = startedAt ?? time
         startedAt = start
         if time - start >= workTime { exitCode = 0 }
+        // 137 is the exit code after SIGKILL.
         if isDeleted || time - start >= .seconds(deadline) { exitCode = exitCode ?? 137 }
     }
 
@@ -235,6 +239,7 @@ private struct Simulation {
             #expect(simulation.violations.isEmpty, "seed \(seed)")
             // A run either ends or is reported, never both.
             #expect((simulation.ending != nil) != isReported, "seed \(seed)")
+            // Retries must back off: this bounds the requests in 900 simulated seconds.
             #expect(simulation.requests < 250, "seed \(seed)")
             #expect(simulation.starts <= 1 && simulation.landsAt == nil, "seed \(seed)")
             if simulation.wasGivenBack { outcomes.insert("returned") }
@@ -245,6 +250,7 @@ private struct Simulation {
                 simulation.isGated || simulation.exitCode != nil,
                 "seed \(seed) leaves work running"
             )
+            // A success is reported only if the log was read.
             #expect(ending != .exit(.code(0)) || simulation.isLogRead, "seed \(seed)")
             outcomes.insert(String("\(ending)".prefix { $0 != "(" }))
         }

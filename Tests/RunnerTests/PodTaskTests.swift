@@ -23,8 +23,11 @@ import Vocabulary
             // Only the test's own variables have names of one letter.
             $0.items("env").filter { $0.text("name").count == 1 }
         }
+        // Only container b gets A, with `$` doubled so that Kubernetes does not expand it.
         #expect(variables == [[], [["name": "A", "value": "$$(B)"], ["name": "B"]]])
+        // The timeout of 1.5 s is rounded up.
         #expect(spec["activeDeadlineSeconds"] == 2 && spec.items("schedulingGates").count == 1)
+        // An order that adopts a Pod survives encoding, and creates no Pod.
         order.adoptedPod = "former"
         #expect(RunOrder(order.value)?.adoptedPod == "former")
         #expect(PodPlan(task, for: order).manifest == nil)
@@ -77,6 +80,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The advice is given only if the job has retries and `node_loss` does not retry.
         (2, NodeLossPolicy.lost, true), (0, .lost, false), (2, .retry(limit: 1), false),
     ])
     func `explains unused retries when evicted`(
@@ -142,6 +146,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // An eviction is no skip, even with a skip code. Work that exited with 0 is not retried.
         (RunMachine.Ending.disrupted(.code(143), .relaying("evicted")), RunState.lost, false),
         (.unread(.code(0), "away"), .failed, true), (.unread(.code(1), "away"), .failed, false),
     ])
@@ -225,6 +230,7 @@ import Vocabulary
         #expect(text(of: pieces + log.end()) == (0..<2_500).map { "\($0)" }.joined(separator: "\n"))
     }
 
+    /// `second` has the lines of the second read, which shows a gap unless it repeats line 0.
     @Test(arguments: [([9], "0\n|9\n"), ([], "0\n|"), ([0, 9], "0\n9\n")])
     func `says where lines may be missing`(second: [Int], expected: String) {
         var log = PodLog()

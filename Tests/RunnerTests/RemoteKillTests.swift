@@ -145,6 +145,7 @@ import Vocabulary
         let order = await asynchronousCall(in: fixture)
         await fixture.manager.start(order)
         try await requireEventually { server.wasAsked("/start") }
+        // Wait for the first line of the log, so that the kill comes after the 202.
         if !isMute {
             try await requireEventually {
                 let page = try? await fixture.sink.read(order.grant.run, from: 0, limit: 1)

@@ -27,7 +27,7 @@ struct RunFactsTests {
         }
         await fixture.manager.kill(order.kill(grace: .zero))
         _ = try await fixture.report(of: order)
-        // Which of two pipes is read first is not for the task to say.
+        // The two pipes are read in any order, so both progress lines go to the same one.
         let quick = RunOrder.shell("echo ::progress 7; echo ::progress 100; echo ::set a=b >&2")
         _ = try await fixture.run(quick)
         _ = try await fixture.log(of: quick)
@@ -59,6 +59,7 @@ struct RunFactsTests {
         async throws
     {
         let fixture = try RunFixture()
+        // The second value of `a` is padded to 2,000 bytes, which is too long for a result.
         let order = RunOrder.shell("echo ::set a=1; printf '::set a=%2000d\\n' 2; echo ::set b=3")
         let report = try await fixture.run(order)
         #expect(report.results == ["b": "3"] && report.dropped == ["a": .length])

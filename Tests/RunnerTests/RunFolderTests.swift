@@ -55,6 +55,7 @@ import Vocabulary
         return log.filter { $0.hasPrefix("out ") }.map { String($0.dropFirst(4)) }
     }
 
+    /// Waits until the temporary folder is empty, and keeps `fixture` alive until then.
     private func requireNothingLeft(by fixture: RunFixture) async throws {
         try await requireEventually { FileStore.names(in: temporaryFolder) == [] }
         withExtendedLifetime(fixture) {}
@@ -172,12 +173,14 @@ import Vocabulary
         let fixture = try fixture()
         let outside = try folder.make("outside", mode: 0o777)
         try FileStore.rewrite(outside + "/kept", with: [])
+        // The task leaves a link, a pipe, a name that is not UTF-8, 3,000 levels, and mode 0.
         let lines = """
             ln -s \(outside) link; mkfifo pipe; mkdir -p shut/in "$(printf '\\377')/x"
             mkdir -p "$(printf 'deep/%.0s' $(seq 3000))"; chmod 0 shut/in shut .
             """
         _ = try await printed(by: order(lines), in: fixture)
         try await requireNothingLeft(by: fixture)
+        // This task replaces its own folder with a link to `outside`.
         let swap = #"rm -r "$ROTA_FILES"; ln -s \#(outside) "$ROTA_FILES""#
         _ = try await printed(by: order(swap), in: fixture)
         try await requireNothingLeft(by: fixture)
@@ -256,6 +259,7 @@ import Vocabulary
             withDestinationPath: temporaryFolder
         )
         #expect(try await printed(by: order("dirname $ROTA_FILES"), in: fixture) != [parentFolder])
+        // Only the link remains.
         try await requireEventually { FileStore.names(in: temporaryFolder)?.count == 1 }
         withExtendedLifetime(fixture) {}
     }
@@ -278,6 +282,7 @@ import Vocabulary
             order("echo ran", by: "/usr/bin/env \(name)") { $0.environment["PATH"] = "/usr/bin" }
         }
         #expect(try await printed(by: finding("sh"), in: fixture) == ["ran"])
+        // The rule checks the program that `env` would run, or `env` itself if it has options.
         for (refused, program) in [
             (finding("cat"), "/usr/bin/cat"), (finding("-S sh"), "/usr/bin/env"),
             (order("", by: "/bin/cat"), "/bin/cat"),

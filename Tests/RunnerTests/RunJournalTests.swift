@@ -147,6 +147,7 @@ import Vocabulary
             journal.forget(order.grant.run)
             try journal.flush()
         }
+        // The journal is compacted once it exceeds 1 MiB.
         #expect(try size() < 2 << 20)
         let last = RunOrder.shell("exit 3")
         try journal.recordIntent(last)
@@ -174,6 +175,7 @@ import Vocabulary
             // The first call stays open, so that the file is never emptied.
             for index in expected.indices.dropFirst().reversed() where Bool.random(using: &random) {
                 let order = expected[index].order
+                // A chosen call gets its report, or is forgotten if it already has one.
                 if expected[index].report == nil {
                     expected[index].report = report(of: order)
                     journal.addReport(of: ReportedRun(report(of: order), of: order))
@@ -220,6 +222,9 @@ import Vocabulary
         )
     }
 
+    /// A row has the journal's text (`nil`: no file), and whether the session file is kept.
+    ///
+    /// An empty journal is complete. A missing one, or an unreadable order, may hide a run.
     @Test(
         arguments: [("", true), (nil, false), (#"r {"boot":"b","order":{}}"#, false)]
             as [(String?, Bool)]

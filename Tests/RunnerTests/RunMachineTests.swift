@@ -6,6 +6,12 @@ import TestSupport
 import Testing
 import Vocabulary
 
+/// The times in the transcripts follow from the defaults of `RunMachine.Rules`.
+///
+/// - KILL follows 10 s after TERM, and processes that survive it are abandoned after 10 s more.
+/// - Leftover processes may print for 2 s after the main one exits, and get KILL 1 s after TERM.
+/// - Whether all processes are gone is checked every 50 ms.
+/// - Once they are gone, the rest of the output may take 1 s.
 @Suite struct RunMachineTests {
     let start = MonotonicInstant(sinceBoot: .seconds(1_000))
 
@@ -365,7 +371,7 @@ import Vocabulary
                 now = now.advanced(by: .milliseconds(Int64(random.next() % 3_000)))
                 handle(Self.event(using: &random))
             }
-            // From here on the world is silent but for the clock: a kill still ends it.
+            // From here on only deadlines arrive, and a kill must still end the run.
             handle(.started)
             handle(.kill(author: "x", grace: nil))
             for _ in 0..<2_000 where finishes == 0 {

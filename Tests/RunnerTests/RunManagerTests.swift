@@ -51,6 +51,7 @@ struct RunManagerTests {
         let both = RunOrder.shell("echo x >&2; \(wait); echo y; printf z >&2")
         await fixture.manager.start(both)
         try await requireEventually {
+            // `end` counts bytes, so 2 means that "x\n" is logged before the task prints more.
             (try? await fixture.sink.read(both.grant.run, from: 0, limit: 100))?.end == 2
         }
         try folder.write("", to: "gate")
@@ -63,7 +64,7 @@ struct RunManagerTests {
         await fixture.manager.start(order)
         try await requireEventually {
             let page = try? await fixture.sink.read(order.grant.run, from: 0, limit: 100)
-            return page?.end == 6
+            return page?.end == 6  // These are the bytes of "early\n".
         }
         await fixture.manager.kill(order.kill(grace: .zero))
         #expect(try await fixture.report(of: order).state == .killed)
@@ -77,6 +78,7 @@ struct RunManagerTests {
             spec.task = .shell(task)
         }
         _ = try await fixture.run(order)
+        // Each line begins with "out ". The expected values are those of every test order.
         let lines = try await fixture.log(of: order).map { String($0.dropFirst(4)) }
         for expected in [
             "MINE=1", "LANG=de_DE", "ROTA_JOB=nightly", "ROTA_RUN_ID=\(order.grant.run)",
@@ -165,6 +167,7 @@ struct RunManagerTests {
         _ = try await fixture.report(of: order)
         await fixture.manager.start(order)
         await fixture.manager.kill(order.kill())
+        // Running another task gives a second report time to arrive, if there were one.
         _ = try await fixture.run(.shell("true"))
         #expect(fixture.reports.filter { $0.run == order.grant.run }.count == 1)
         #expect(try await fixture.log(of: order) == ["out once"])
@@ -195,6 +198,7 @@ struct RunManagerTests {
         let order = RunOrder.shell("echo up; exec sleep 66")
         await fixture.manager.start(order)
         try await requireEventually {
+            // The log has 3 bytes once the task has printed "up\n".
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         return order
@@ -214,6 +218,7 @@ struct RunManagerTests {
 
     @Test func `runs end by themselves once their session is trusted no longer`() async throws {
         let order = try await begunOrder()
+        // All test orders belong to session 7.
         await fixture.manager.rely(on: .of(SessionID(7), for: .milliseconds(300)))
         let report = try await fixture.report(of: order)
         #expect(report.state == .lost)

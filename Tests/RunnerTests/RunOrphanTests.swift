@@ -30,6 +30,7 @@ final class RunOrphanTests: Sendable {
     {
         let first = try RunFixture(folder: folder)
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.05; done")
+        // Once the log has the three bytes of "up\n", the shell has set its trap.
         await first.manager.start(order)
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
@@ -107,6 +108,8 @@ final class RunOrphanTests: Sendable {
         async throws
     {
         let run = "01DAEMON\(getpid())"
+        // The script forks twice into new sessions and clears the environment, so only the mark
+        // identifies the daemon. The leader exits once the daemon has written its id to this file.
         let found = folder + "/daemon"
         try FileStore.makeFolder(folder)
         var command = ChildCommand(
@@ -146,6 +149,7 @@ final class RunOrphanTests: Sendable {
         let boot = "{\"boot\":\"\(ProcessTable.bootID)\"}"
         for number in 0..<50 { try appendToJournal("01R\(number) \(boot)") }
         let journal = try RunJournal(dataFolder: folder)
+        // Process n has the mark of the run 01Rn; each mark must be read once, not once per run.
         let table = (1...9).map { number in
             ProcessEntry(processID: number, parent: 1, group: 2, session: 2, startTime: 7)
         }

@@ -17,6 +17,11 @@ import Vocabulary
 
     private static let kill = RunMachine.Event.kill(author: "li", grace: nil)
 
+    /// The stop is the loss of the session unless a row names another.
+    ///
+    /// After a lost session, an ending that the stop cannot have caused counts: an earlier exit, a
+    /// response, a statement's result or a report. After any other the run is lost.
+    /// A kill overrides even a response.
     private static let rows = [
         Row(ending: .exit(.signal(15)), state: .lost, isStoppedInOutage: true),
         Row(ending: .exit(.code(143)), state: .lost, isStoppedInOutage: true),

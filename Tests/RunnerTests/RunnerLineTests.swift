@@ -34,7 +34,8 @@ import Vocabulary
 
     /// The names of those members of `document` without which `isRead` fails.
     ///
-    /// One that is `null` or of a wrong type has to count as left out.
+    /// It also expects that an unknown member is ignored, and that a member that is `null` or of a
+    /// wrong type counts as left out.
     private func requiredFields(of document: String, _ isRead: (Value) -> Bool) throws -> String {
         let members = try #require(try parsed(document).object)
         #expect(isRead(Value.object(members).with(["more": 1])))
@@ -78,6 +79,7 @@ import Vocabulary
             requires: "order word"
         )
         order.secrets = DecryptedSecrets(["db": "x"])
+        // Secrets are sent in Base64, in which "x" is "eA==".
         let start = #"{"order":\#(Self.order),"secrets":{"db":"eA=="},"word":"start"}"#
         try expectLine(.start(order), start, requires: "order word")
         let needed = "attempt body cause digest fence instant job name node run session shard"
@@ -101,6 +103,7 @@ import Vocabulary
             """#
         let batch = try #require(OrderBatch(leading: [order, other]))
         try expectLine(.startBatch(batch), line, requires: "runs word")
+        // A column with fewer values than there are runs makes the whole line unreadable.
         #expect(RunnerRequest(line: Array(line.replacing(",null]", with: "]").utf8)) == nil)
     }
 
@@ -132,6 +135,7 @@ import Vocabulary
         for odd: [String: Value] in [["state": "running"], ["state": "new"], ["shard": 5]] {
             #expect(RunReport(value.with(odd)) == nil)
         }
+        // Optional fields with invalid values are read as if they were missing.
         let odd = value.with(["exit": "x 1", "reason": 1, "results": ["a": 1], "retry": "5"])
         let least = #"""
             {"attempt":2,"fence":41,"instant":1000,"job":"J","reason":"","run":"R","shard":3,\#
@@ -244,6 +248,7 @@ import Vocabulary
             """#
         let request = SQLRequest(try parsed(line))
         #expect(text(JSON.bytes(request.value)) == line)
+        // `once` has no field of its own: it follows from the presence of `guard`.
         #expect(request.task.connection == "c" && request.task.once && request.wantsTable)
         #expect(request.guardRow?.job == "J" && request.guardRow?.run == "R")
         let least = SQLRequest(["guard": ["job": "J"]]).value

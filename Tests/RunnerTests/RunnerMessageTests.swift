@@ -47,7 +47,7 @@ import Vocabulary
         for item in news { #expect(RunnerEvent(line: item.line) == item) }
     }
 
-    /// Its node and its runner each want the other to be of version 1, and know no other member.
+    /// In that release, a node and a runner read only `version` from a greeting, and require 1.
     @Test func `are compatible with release 0.1.0 in both directions`() throws {
         let greeting = RunnerRequest.hello(runnerProtocolVersions, address: "h:1")
         #expect(try JSON.parse(greeting.line)["version"]?.integer == 1)

@@ -49,6 +49,7 @@ import Vocabulary
     }
 
     @Test func `has no more memory than the host's rule gives a task`() async throws {
+        // The hexadecimal text alone takes 200 MB.
         let hungry = task("SELECT length(hex(zeroblob(100000000)))")
         #expect(try await RunFixture().run(.sql(hungry)).state == .succeeded)
         var rule = HostRule()
@@ -134,6 +135,7 @@ import Vocabulary
         let row = "out 1000000\t" + String(repeating: "0", count: 1_000)
         #expect(log.count { $0 == row } == 900)
         let others = log.filter { $0 != row }
+        // Besides the rows, the log has their header and the closing note.
         #expect(others.count == 2 && log.last == "note 900 rows", "\(others)")
     }
 

@@ -9,6 +9,10 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
+/// Unless a test says otherwise, an order is attempt 2 of `nightly` for 2027-01-15T08:00:00Z.
+///
+/// The SQLSTATE codes are IM002 (no such data source), 23505 (unique violation) and 22012 (division
+/// by zero).
 @Suite(.tags(.integration)) struct SQLTaskTests {
     typealias Kind = TestDatabase.Kind
     static let kinds = Kind.allCases
@@ -150,7 +154,9 @@ import Vocabulary
         #expect(report.state == .failed && report.reason.contains("22012"))
         let count = RunOrder.sql(task(database, "SELECT count(*) AS n FROM t"))
         _ = try await fixture.run(count)
+        // The DELETE was rolled back, so the four rows of `fill` remain.
         #expect(try await fixture.log(of: count).contains("out 4"))
+        // PostgreSQL refuses VACUUM inside a transaction.
         var plain = task(database, "VACUUM t")
         plain.isTransaction = false
         #expect(try await fixture.run(.sql(plain)).state == .succeeded)
@@ -272,6 +278,7 @@ extension SQLTaskTests {
         let database = try TestDatabase(kind)
         let fixture = try RunFixture()
         try await createEffectsTable(database, fixture)
+        // The keys differ only in their 200th character.
         let long = String(repeating: "k", count: 199)
         // Only the last timer repeats an earlier one.
         for (key, round) in [("a", nil), ("b", nil), ("a", "2"), ("b", nil)] {

@@ -76,6 +76,7 @@ import Vocabulary
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: outside)
         #expect(refusal(link).contains("which leads to"))
         #expect(refusal(folder + "/../other/o").contains("is not below"))
+        // This path begins with the folder's name, but is not inside the folder.
         let twin = try write("no", to: folder + "-twin")
         #expect(refusal(twin).contains("is not below"))
         #expect(throws: SecretResolver.Failure.self) {
@@ -104,6 +105,7 @@ import Vocabulary
         #expect(refusal(folder + "/none").contains("No such file"))
         let long = String(repeating: "x", count: 65_537)
         #expect(refusal(try write(long, to: folder + "/l")).contains("more than 65536 bytes"))
+        // The final newline does not count toward the limit.
         let fitting = String(long.dropLast()) + "\n"
         #expect(try value(write(fitting, to: folder + "/l"))?.count == 65_536)
         #expect(refusal(try write("a\0b", to: folder + "/n")).contains("NUL"))
@@ -165,6 +167,7 @@ import Vocabulary
         )
         #expect(try await runFixture.run(order).state == .succeeded)
         let printed = try await runFixture.log(of: order).filter { $0.hasPrefix("out ") }
+        // What remains encodes the prefix, the padding, and bits shared with the secret's ends.
         #expect(printed == ["out YTp***w==", "out YWI6***c=", "out YWJjOn***"])
     }
 
@@ -191,6 +194,7 @@ import Vocabulary
         async throws
     {
         var shell = ShellTask(command: #"printf '%s\n' 'zebra\"crossing'"#)
+        // Escaped forms are masked only in tasks that use a `{{json.…}}` template.
         shell.environment["NOTE"] = "{{json.parameters.note}}"
         let (runFixture, plain) = try fixtureAndOrder(["KEY": #"zebra"crossing"#], .shell(shell))
         var order = plain
@@ -204,6 +208,7 @@ import Vocabulary
         async throws
     {
         var secrets: [String: String] = [:]
+        // 17 × 65,000 = 1,105,000 bytes, just over the 1 MiB that can be masked.
         for number in 0..<17 { secrets["S\(number)"] = String(repeating: "x", count: 65_000) }
         let (runFixture, order) = try fixtureAndOrder(
             secrets,

@@ -88,7 +88,9 @@ import Vocabulary
         #expect(attempt.request.hasPrefix("POST ***") && attempt.response.contains("got /***"))
     }
 
-    /// Release 0.2.0 has sealed such passwords, and a stored value is never a path.
+    /// Neither an unresolved `secret:chat` nor a stored value like `file:…` is looked up further.
+    ///
+    /// Release 0.2.0 has encrypted passwords of the first form, and a stored value is never a path.
     @Test(arguments: [[:], ["chat": "file:/etc/passwd"]])
     func `a value that looks like a reference is sent as it is`(
         secrets: [String: String]
@@ -106,7 +108,8 @@ import Vocabulary
             "user": .string(user), "secret": try file("zebra-crossing"),
         ])
         #expect(attempt.request.hasPrefix("POST http://127.0.0.1:"))
-        // What is left: the digits of the user, and one at each end that the secret shares.
+        // Base64 encodes three bytes at a time, so the three users give the secret each alignment.
+        // Only the characters that also depend on "user:" or on the padding stay visible.
         let left = /400 got \/api\/v2\/alerts Basic \w{3,6}\*\*\*\w?=*/
         #expect(attempt.response.wholeMatch(of: left) != nil, "\(attempt.response)")
     }

@@ -19,7 +19,7 @@ extension MessageDelivery {
         self.init(message, by: try #require(Channel(spec)))
     }
 
-    /// One try by a runner that has read it from its line, on a host without sendmail.
+    /// Makes one attempt on a host without sendmail, after encoding and decoding the delivery.
     func sendOnce(addresses: String = "") async throws -> Attempt {
         let loop = EventLoop(name: "sender")
         defer { loop.stop() }
@@ -89,6 +89,7 @@ private final class Provider: Sendable {
         delivery.message.isTest = true
         let attempt = try await delivery.sendOnce()
         #expect(attempt.outcome == .sent && attempt.response.hasPrefix(words))
+        // The ordinary message only triggers; the test message triggers and resolves.
         #expect(pager.bodies.map { $0.text("event_action") } == ["trigger", "trigger", "resolve"])
         #expect(Set(pager.bodies.map { $0.text("dedup_key") }) == [delivery.message.id])
     }
@@ -122,6 +123,7 @@ private final class Provider: Sendable {
         let spec: Value = ["type": "webhook", "url": hook.url]
         let folder = try TestFolder()
         let missing = folder.path("missing")
+        // The address is denied, the secret is missing, the CA file is missing, and so is sendmail.
         let attempts = [
             try await MessageDelivery(by: spec).sendOnce(addresses: "deny 127.0.0.1"),
             try await MessageDelivery(by: spec.with(["secret": .string("file:" + missing)]))

@@ -101,6 +101,7 @@ struct ShellTaskTests {
         defer { try? FileManager.default.removeItem(atPath: file) }
         let wait = "while [ -e \(file) ]; do sleep 0.02; done"
         try FileStore.rewrite(file, with: [])
+        // The leftover process waits until the file is removed, prints, and creates it again.
         let command = "(\(wait); echo late; echo on >\(file)) & echo up"
         let order = order(command) { $0.leftovers = .leave }
         let report = try await fixture.run(order)
@@ -172,6 +173,7 @@ struct ShellTaskTests {
         let order = RunOrder.shell(script)
         await fixture.manager.start(order)
         try await requireEventually {
+            // The three bytes are "up" and its newline.
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         let group = try #require(root.folders.first)

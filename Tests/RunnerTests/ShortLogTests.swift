@@ -29,7 +29,7 @@ import Vocabulary
 
     /// Runs that end within the call that starts them, each with a line that says why.
     private func startRefusedRuns(_ count: Int, in manager: isolated RunManager) -> [RunOrder] {
-        manager.rely(on: nil)
+        manager.rely(on: nil)  // Without a trusted session, no run starts.
         let orders = (0..<count).map { _ in
             RunOrder.order(.worker(WorkerTask(app: "a", handler: "h")))
         }
@@ -84,6 +84,7 @@ import Vocabulary
         let log = unopenedLog(printing: "a\n")
         log.finish(at: now, .epoch)
         _ = log.takeWhole(of: run)
+        // The retry finds the log closed, which shows that the first write was stored.
         log.failed(.append(LogBatch(), at: 0), .closed(run), at: now, .epoch)
         #expect(log.isComplete && log.lostBytes == 0)
     }
@@ -115,6 +116,7 @@ import Vocabulary
 
     @Test func `gives a shared log store time to reach its disk`() async throws {
         let fixture = try RunFixture(sink: FlakySink(isShared: true))
+        // A report waits up to 2 s for a shared log store, but only 100 ms for a local one.
         let earliest = SystemClock.monotonic + .seconds(2)
         func reportDeadline(_ manager: isolated RunManager) -> MonotonicInstant? {
             let run = startRefusedRuns(1, in: manager)[0].grant.run
@@ -129,6 +131,7 @@ import Vocabulary
         let fixture = try RunFixture(sink: sink)
         let order = RunOrder.shell("echo a")
         _ = try await fixture.run(order)
+        // `batchSizes` lists only the calls that store logs whole.
         #expect(try await fixture.log(of: order) == ["out a"] && sink.batchSizes == [])
     }
 
@@ -138,7 +141,7 @@ import Vocabulary
         for order in await startRefusedRuns(300, in: fixture.manager) {
             _ = try await fixture.log(of: order)
         }
-        // A commit holds at most 256 logs.
+        // A commit holds at most 256 logs. `tries` counts ordinary appends, and none is needed.
         #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
     }
 

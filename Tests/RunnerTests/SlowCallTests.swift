@@ -18,6 +18,8 @@ import Vocabulary
                 fixture.manager.assumeIsolated { manager in
                     manager.start(order)
                     manager.schedule { manager in
+                        // A call is slow after six checks, 50 ms apart. Block the loop for
+                        // that long, which must count as a single check.
                         let end = SystemClock.monotonic + .milliseconds(300)
                         while SystemClock.monotonic < end {}
                         manager.checkSlowCalls()

@@ -17,6 +17,7 @@ import Vocabulary
             let digest = Digest(high: 0, low: index == 1 ? 1 : 0)
             let text = writer.text(of: spec, digest)
             let back = try #require(reader.decode(text, digest))
+            // An empty cache encodes anew, so it shows what the bytes should be.
             #expect(Array(SpecCache().text(of: back, digest).utf8) == Array(text.utf8))
             #expect(Array(SpecCache().text(of: spec, digest).utf8) == Array(text.utf8))
         }

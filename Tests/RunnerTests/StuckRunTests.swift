@@ -25,6 +25,7 @@ struct StuckRunTests {
             """
         )
         await fixture.manager.start(order)
+        // The script makes about a dozen processes; the kill comes once most of them exist.
         try await requireEventually { processes(of: order).count >= 8 }
         await fixture.manager.kill(order.kill())
         #expect(try await fixture.report(of: order).state == .killed)
@@ -141,6 +142,7 @@ struct StuckRunTests {
             on: loop
         ) { watch.add($0) }
         let now = try #require(ProcessTable.entry(of: other.processID))
+        // This stands for an earlier process that had the same id: only its start time differs.
         let dead = ProcessEntry(
             processID: now.processID,
             parent: now.parent,
@@ -186,7 +188,7 @@ struct StuckRunTests {
         }
     }
 
-    /// Waits for the loop's thread, which waits for nothing.
+    /// Blocks on `semaphore`, which Swift does not allow directly in an asynchronous function.
     private func hold(_ semaphore: DispatchSemaphore) { semaphore.wait() }
 
     /// The first line that the task prints, a process id.

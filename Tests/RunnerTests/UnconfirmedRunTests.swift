@@ -80,6 +80,7 @@ import Workers
         let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))
         await fixture.manager.start(order)
         for state in ["started", "cancelled"] {
+            // 41 is the fencing token of the fixture's orders.
             let item: Value = [
                 "run": .string(order.grant.run.text), "fence": 41, "state": .string(state),
             ]
@@ -133,9 +134,10 @@ import Workers
         let order = RunOrder.shell("echo up; exec sleep 50")
         await first.manager.start(order)
         try await requireEventually {
+            // The log has the three bytes of "up" and its newline.
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
-        // No test can make a process that outlives KILL; a picture that never changes shows one.
+        // No test can make a process survive KILL, so a frozen process table simulates one.
         let leader = try #require(RunJournal(dataFolder: first.folder).entries.first?.processID)
         let frozen = [getpid(), leader].compactMap(ProcessTable.entry(of:))
         let second = try RunFixture(

@@ -9,6 +9,7 @@ import Workers
 
 @testable import Runner
 
+/// In a response, `go` tells the worker whether to continue, and 41 is the fixture's fencing token.
 @Suite struct `A run in a worker` {
     private let fixture: RunFixture
     private let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))
@@ -65,6 +66,7 @@ import Workers
 
     @Test func `is not offered if its expanded payload is too large`() {
         var task = WorkerTask(app: "billing", handler: "close")
+        // With a value of 1,000 bytes, this exceeds the limit of 256 KiB for a filled payload.
         task.payload = .string(String(repeating: "{{parameters.a}}", count: 300))
         var large = RunOrder.order(.worker(task))
         large.grant.inputs = ["parameters.a": "short"]
@@ -147,6 +149,7 @@ import Workers
         #expect(report.state == .succeeded && report.results == ["rows": "12"])
     }
 
+    /// The first runner has received a result, or the start of a line that could set one.
     @Test(arguments: ["::set rows=12\n", "::se"])
     func `is not a success if its results were lost with its runner`(
         _ text: String
@@ -178,6 +181,7 @@ import Workers
     }
 
     @Test func `is abandoned by a stopping node only when its lease has ended`() async throws {
+        // On a busy machine the trust may end before the run starts; then retry with a longer term.
         let (order, trust) = try await withGrowingTimeout(from: .seconds(2)) {
             term -> (RunOrder, SessionTrust)? in
             let order = RunOrder.order(self.order.spec.task) { $0.killGrace = .zero }

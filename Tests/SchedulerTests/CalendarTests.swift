@@ -10,7 +10,8 @@ import Vocabulary
 ///
 /// `at` hands a node an event at that second, and returns its actions as text. By default a job is
 /// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
-/// 10; `wake 11` asks to be woken then.
+/// 10; `wake 11` asks to be woken then. `settle 12` tells other nodes that all is done through 12,
+/// `read job` reads the job's cursor, and `refresh job` rereads the job itself.
 @Suite struct `A job with calendars` {
     private let uid = UID("job")
     private let name = ObjectKey(tenant: "t", kind: .calendar, name: "c")
@@ -20,6 +21,7 @@ import Vocabulary
         DayCalendar(weekdays: hasAllDays ? 0b111_1111 : 0)
     }
 
+    /// A calendar that exists from `since`; `eras` are its former contents, each with its end.
     private func calendar(
         _ name: String = "c",
         hasAllDays: Bool,
@@ -72,7 +74,7 @@ import Vocabulary
         _ = node.at(1, .put([entry(except: "c")]))
         #expect(node.at(10, .deadlineReached) == "")
         #expect(node.machine.status.unreadable == [uid: "there is no calendar c"])
-        // It came at 12: before that there was nothing to go by, so nothing was due.
+        // The calendar exists only from 12 on, so 10 was not due.
         let line = node.at(15, .calendars([calendar(hasAllDays: false, revision: 3, since: 12)]))
         #expect(line == "claim c1: job 1→12; wake 16")
         #expect(node.machine.status.unreadable.isEmpty)
@@ -87,12 +89,12 @@ import Vocabulary
         _ = node.at(1, .put([entry(except: "c")]))
         _ = node.at(10, .deadlineReached)
         _ = node.at(10.01, won: "c1")
-        // Taken out from 24 on: 20 was due before that, and is claimed as of then.
+        // The calendar excludes all times from 24 on. 20 was due before that, and still runs.
         let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 24)])
         #expect(node.at(24, .calendars([closed])) == "claim c2: job 10→24 +20; wake 25")
         #expect(node.at(24.01, won: "c2") == "start job 20; settle 24")
         #expect(node.at(50, .deadlineReached) == "")
-        // Back from 55 on: 30, 40 and 50 were out and stay so.
+        // The exclusion ends at 55. The times 30, 40 and 50 were excluded, and are not caught up.
         let open = calendar(hasAllDays: false, revision: 5, eras: [(false, 24), (true, 55)])
         #expect(node.at(55, .calendars([open])) == "claim c3: job 24→55; wake 56")
         #expect(node.at(55.01, won: "c3") == "settle 55; wake 60")
@@ -147,7 +149,7 @@ import Vocabulary
             node.items(of: "c1").map(\.calendars)
                 == [[CalendarVersion(name: "c", digest: restored.digest)]]
         )
-        // What the list said before is nothing new, and interrupts no claim.
+        // Loading the same calendar again changes nothing, and does not interrupt the claim.
         #expect(node.at(10.01, .loadCalendars([restored])) == "wake 11.010")
     }
 
@@ -163,6 +165,7 @@ import Vocabulary
             )
         }
         #expect(table.plans(using: name) == [0, 1, 2])
+        // Plans 1 and 2 stop using c, and plan 4 uses another tenant's calendar of that name.
         table.record(1, uses: CalendarUse(only: "d"), in: "t")
         table.record(2, uses: nil, in: "t")
         table.record(4, uses: CalendarUse(except: ["c"]), in: "u")
@@ -210,6 +213,7 @@ import Vocabulary
         _ = node.at(1, .put([job]))
         #expect(node.machine.status.unreadable.isEmpty)
         let line = node.at(1.1, .cursors([uid: Transcript.instant(-50)]))
+        // The era until -5 has no due times without its calendar, so only 0 runs.
         #expect(line == "claim c1: job -50→0 +0; wake 2.100")
     }
 }

@@ -25,6 +25,7 @@ import Vocabulary
         #expect(first == "claim c1: job 1→40 +10! +20! +30! +40!; wake 96")
         #expect(node.at(95.01, won: "c1").hasPrefix("start job 10; "))
         #expect(!node.at(95.2, .deadlineReached).contains("claim"))
+        // At four runs a second, the next one is allowed 250 ms after the first burst.
         let second = node.at(95.252, .deadlineReached)
         #expect(second.hasPrefix("claim c2: job 40→50 +50!"), "\(second)")
         // What is on time needs no permit.
@@ -43,6 +44,7 @@ import Vocabulary
         let line = node.at(95, .deadlineReached)
         #expect(line.hasPrefix("claim c1: punctual 93→95 +95, a-late"), "\(line)")
         #expect(line.contains("b-late 1→90 -1..80×8 misfire +90"), "\(line)")
+        // `a-late` counts as waiting for the rate limit only once its claim has been answered.
         #expect(node.machine.status.catchingUp == 0)
         _ = node.at(95.01, won: "c1")
         #expect(node.machine.status.catchingUp == 1)
@@ -95,6 +97,9 @@ import Vocabulary
         #expect(next.at(3, .passed([note], by: ranked[0])).hasPrefix("claim c1: job -400"))
     }
 
+    /// The cursor is at -400, so only a pause since -400 covers all the missed times.
+    ///
+    /// With the later pause, the node waits its 60 s for the first-ranked one (`isPatient`).
     @Test(arguments: [(pausedSince: -400.0, isPatient: false), (-390, true)])
     func `of a pause does not wait for the first-ranked node`(since: Double, isPatient: Bool) {
         var second = Transcript.node(1, of: 2)
@@ -113,7 +118,7 @@ import Vocabulary
         _ = node.at(10, .deadlineReached)
         _ = node.at(10.02, won: "c1")
         node.clockOffset = .seconds(3_600)
-        // Once it has had the time to be compared with the others'.
+        // Nothing is claimed until there has been time to compare the clock with the other nodes'.
         #expect(!node.at(15, .deadlineReached).contains("claim"))
         _ = node.at(20, .deadlineReached)
         let line = node.at(20.01, .cursors([UID("job"): time(10)]))
@@ -168,6 +173,7 @@ import Vocabulary
         let day: Int64 = 86_400_000
         for index in 0..<nodes { fleet.stall(index, for: day) }
         fleet.run(until: day + 5_000)
+        // The nodes have been suspended until now.
         #expect(fleet.starts.isEmpty)
         fleet.run(until: day + 300_000)
         for (number, expected) in Self.suspendCases.enumerated() {

@@ -34,6 +34,7 @@ import Vocabulary
         let cluster = try await Simulation(nodes: 3, seed: 2)
         for number in 0..<12 { try await cluster.put(job("* * * * * *"), named: "job-\(number)") }
         try await cluster.run(through: 10_000)
+        // Node 0 crashes now, and stays down for the rest of the test.
         cluster.crash(0, at: 0, for: 1_000_000)
         cluster.lateness = []
         try await cluster.run(through: 20_000)
@@ -89,6 +90,7 @@ import Vocabulary
     /// Every instant up to the cursor is a run or lies in a skip range, and the counts are right.
     private func checkVerdicts(_ cluster: Simulation, seed: UInt64) async throws {
         let cursors = await cluster.store.cursors(of: Array(cluster.entries.keys))
+        // The first commit creates `job-0`, so the condition admits it only once it is edited.
         for (uid, entry) in cluster.entries
         where entry.revision.sequence > 1 || entry.name.name != "job-0" {
             let cursor = try #require(cursors[uid])

@@ -46,6 +46,7 @@ import Vocabulary
 
     @Test func `excludes nodes that serve other tenants, even if none is left`() {
         let some = members {
+            // The job is in the tenant `default`; `default/eu` is another tenant.
             $0[0].tags[ServedTenants.tag] = "default,shop"
             $0[1].tags[ServedTenants.tag] = "default/eu,shop"
         }
@@ -126,9 +127,10 @@ import Vocabulary
                 "a: in", "b: in", "c: has tzdata 2025z, but the cluster uses 2026b",
             ]
         )
+        // A node that reports no release is not excluded.
         let silent = members { $0[3].zoneData = nil }
         #expect(verdicts(silent, spec(zoned))[3] == "d: in")
-        // Of equally many, the newest.
+        // If two releases are equally common, the newer one is used.
         let halves = members {
             $0[0].zoneData = "2026b"
             $0[1].zoneData = "2026b"
@@ -167,6 +169,7 @@ import Vocabulary
             return order(members(), robin)[0]
         }
         #expect(firsts == plain + [plain[0]])
+        // A negative ordinal wraps around to the last node.
         robin.ordinal = -1
         #expect(order(members(), robin)[0] == plain[3])
         let busy = members {

@@ -102,6 +102,7 @@ import Vocabulary
         var pair = Pair()
         var bucket = pair.queue.bucketRef(at: Instant(unixMilliseconds: 5_250))
         for slot in [3, 7] { pair.file(slot, in: &bucket) }
+        // Emptying the list frees it for second 9, while `bucket` still refers to it.
         for slot in [3, 7] { pair.queue.remove(slot, &pair.jobs) }
         pair.set(4, at: Instant(unixSeconds: 9), isFiled: true)
         for slot in [7, 3] { pair.file(slot, in: &bucket) }
@@ -111,7 +112,7 @@ import Vocabulary
         #expect(pair.queue.count == 0)
     }
 
-    /// The first second of 1970 is like all others.
+    /// The time of 250 ms checks that second 0 is treated like any other.
     @Test(arguments: [Int64(5_250), 250])
     func `inserts correctly after a list was removed`(milliseconds: Int64) {
         var pair = Pair()

@@ -9,6 +9,8 @@ import Vocabulary
 /// The rates of faults.
 struct FleetFaults {
     /// In percent of the calls to the store.
+    ///
+    /// With `unknownBefore` a claim is lost, and with `unknownAfter` the answer to it.
     var refused = 0
     var unknownBefore = 0
     var unknownAfter = 0
@@ -58,6 +60,7 @@ struct Fleet {
 
     struct Envelope {
         let node: Int
+        /// The process of the node that the message is for; `nil` for any.
         let life: Int?
         let message: Message
     }
@@ -82,6 +85,7 @@ struct Fleet {
     var wakes = 0
     var reads = 0
     var violations: [String] = []
+    /// A hash of when and where messages were delivered, to check that a seed repeats its run.
     var trace: UInt64 = 0
 
     init(nodes count: Int, seed: UInt64, faults: FleetFaults = FleetFaults()) {
@@ -216,6 +220,7 @@ struct Fleet {
         queue.add(Envelope(node: node, life: life, message: message), at: now + max(delay, 0))
     }
 
+    /// Sends `message` after a random time of up to `delay` milliseconds.
     private mutating func send(to node: Int, within delay: Int64, _ message: Message) {
         send(to: node, in: .random(in: 1...max(delay, 1), using: &random), message)
     }
@@ -300,6 +305,7 @@ struct Fleet {
 
     private var isStoreAway: Bool { outage?.contains(now) ?? false }
 
+    /// Renews the node's session every 2.5 s, or replaces a lost one; the node trusts it for 6 s.
     private mutating func renew(_ index: Int) {
         send(to: index, in: 2_500, .renew)
         guard !isStoreAway else { return }
@@ -388,6 +394,7 @@ struct Fleet {
                 for uid in uids { send(to: index, within: 50, .put(uid)) }
             }
         }
+        // One event may lead to at most one wake-up and one claim.
         if wakes > 1 || claims > 1 { violations.append("\(wakes) wakes, \(claims) claims") }
     }
 
@@ -406,6 +413,7 @@ struct Fleet {
             }
         }
         if nodes[index].claiming.count > 2 { violations.append("three claims at once") }
+        // A repeated claim was checked when it was first sent.
         guard isNew else { return }
         var planned = 0
         for item in items {

@@ -5,7 +5,7 @@ import Vocabulary
 
 /// Cursors, revisions, sessions and pending starts; the rules of a claim, and nothing else.
 struct FleetStore {
-    /// One state of a job as committed: what the judge works out the truth from.
+    /// One committed state of a job, from which the checks compute when the job was due.
     struct Edit {
         let at: Instant
         let period: Int64?
@@ -137,6 +137,7 @@ struct FleetStore {
         )
     }
 
+    /// Records a fault unless the cursor advances, with the ordered runs and the skips inside it.
     private mutating func check(
         _ uid: UID,
         _ from: Instant,

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+/// Times and lateness are in milliseconds; the periods of jobs are in seconds.
 @Suite struct `A fleet of schedulers` {
     private func fleet(_ count: Int, seed: UInt64, jobs periods: [Int64]) -> Fleet {
         var fleet = Fleet(nodes: count, seed: seed)
@@ -70,6 +71,8 @@ import Vocabulary
         let first = (0..<3).first { Fleet.name($0) == ranked[0] } ?? 0
         fleet.stall(first, for: 400)
         fleet.run(until: 800_010)
+        // The first-ranked node has stalled before its claim. The others are told that it has
+        // decided the time, and it then dies.
         let lie = VirtualShardProgressReport(shard: shard, through: Fleet.instant(800_000))
         for other in 0..<3 where other != first { fleet.handle(.settled([lie]), on: other) }
         fleet.crash(first, in: 0, for: 1_000_000)
@@ -81,6 +84,7 @@ import Vocabulary
     @Test func `runs each pending start once`() {
         for seed in UInt64(0)..<30 {
             var fleet = fleet(4, seed: seed, jobs: [7])
+            // These are the percentages of store calls whose outcome the node does not learn.
             fleet.faults.unknownAfter = 20
             fleet.faults.unknownBefore = 10
             for number in Int64(1)...20 {
@@ -105,7 +109,7 @@ import Vocabulary
             #expect(fleet.store.faults.prefix(3) == [], "seed \(seed)")
             #expect(Judge.faults(in: fleet).prefix(3) == [], "seed \(seed)")
             // A machine that spins would be woken a thousand times a second.
-            let perSecond = fleet.wakes / fleet.nodes.count / 90
+            let perSecond = fleet.wakes / fleet.nodes.count / 90  // It ran for 90 seconds.
             #expect(perSecond < 100, "seed \(seed): \(perSecond) wake-ups a second")
         }
     }
@@ -120,7 +124,7 @@ import Vocabulary
         #expect(runWithFaults(3).trace != runWithFaults(4).trace)
     }
 
-    /// A minute of faults, edits and outages, then twenty seconds of health.
+    /// Runs a minute of faults, edits and outages, then thirty seconds without new ones.
     private func runWithFaults(_ seed: UInt64) -> Fleet {
         var random = SeededGenerator(seed: seed &* 7_919 &+ 1)
         func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &random) }
@@ -195,7 +199,7 @@ import Vocabulary
     }
 }
 
-/// Works out from the edits alone which instants there were, and compares.
+/// Derives each job's scheduled times from its edits alone, and checks their runs and skips.
 enum Judge {
     static func faults(in fleet: Fleet) -> [String] {
         fleet.store.jobs.sorted { $0.key < $1.key }.flatMap { faults(of: $0.key, $0.value, fleet) }
@@ -239,6 +243,7 @@ enum Judge {
             faults.append("\(uid): \(run.instant) was never due")
         }
         guard row.deletedAt == nil, row.entry.job.pause == nil else { return faults }
+        // Every time of an active job that is at least two seconds old must have been decided.
         let late = Fleet.instant(fleet.now - 2_000)
         if let open = self.due(of: row, through: late).first(where: { $0.instant > row.cursor }) {
             faults.append("\(uid): \(open.instant) has no verdict yet")
@@ -260,7 +265,7 @@ enum Judge {
         }
     }
 
-    /// Second by second: what the edit in force then said.
+    /// The scheduled times up to `end`, each according to the edit that was in force then.
     private static func due(
         of row: FleetStore.JobRow,
         through end: Instant

@@ -19,7 +19,7 @@ import Vocabulary
             fence: FencingToken(1),
             digest: .zero
         )
-        grant.firstJob = UID("job")
+        grant.firstJob = UID("job")  // The default uid of `Transcript.entry`.
         #expect(node.machine.localTime(of: grant, spec)?.rfc3339.hasSuffix("+09:00") == true)
     }
 }

@@ -7,7 +7,7 @@ import Vocabulary
 @Suite struct `The table of jobs` {
     /// A uid for `number`.
     ///
-    /// Those of odd numbers all have the same low half.
+    /// All odd numbers share the low 64 bits, so a lookup must also use the high ones.
     private func uid(_ number: UInt64) -> UID {
         let low = number % 2 == 0 ? number : 1
         return UID(Digest(high: SeededGenerator.mixed(number), low: low).description)
@@ -21,7 +21,7 @@ import Vocabulary
             var model: [UID: (slot: JobSlot, revision: Revision, state: JobState, plan: Int)] = [:]
             for _ in 0..<4_000 {
                 let number = UInt64.random(in: 0..<600, using: &random)
-                // Some uids are of another form.
+                // Some uids are irregular, that is, not 128-bit numbers.
                 let uid = number % 7 == 0 ? UID("odd-\(number)") : uid(number)
                 if let known = model[uid], Bool.random(using: &random) {
                     table.setPlan(of: known.slot, to: nil)
@@ -29,6 +29,7 @@ import Vocabulary
                     model[uid] = nil
                     continue
                 }
+                // A new job is added by either of two paths; `enter` rejects irregular uids.
                 let isRow = Bool.random(using: &random)
                 let slot =
                     model[uid]?.slot
@@ -62,7 +63,7 @@ import Vocabulary
         }
     }
 
-    /// Enters a job as a row of a list is: where a search for it has just ended.
+    /// Adds a job at the vacancy that a lookup found; `nil` for an irregular or known uid.
     private func enter(_ uid: UID, into table: inout JobTable) -> JobSlot? {
         guard let key = UIDBits(uid).flatMap({ JobKey($0) }),
             case .vacancy(let vacancy) = table.find(key, key.hash),
@@ -72,7 +73,9 @@ import Vocabulary
         return slot
     }
 
-    /// Now and then one that does not fit into a record.
+    /// A random revision, which may not fit in a record.
+    ///
+    /// There are 60 combinations of epoch and high bits, and records can refer to only 15.
     private func revision(_ random: inout SeededGenerator) -> Revision {
         let epoch = UInt32.random(in: 0..<3, using: &random)
         let high = UInt64.random(in: 0..<20, using: &random) << 32
@@ -115,6 +118,7 @@ import Vocabulary
         table.reserve(100_000)
         _ = table.insert(uid(1))
         let before = table.footprint
+        // Records are allocated by the page, so this fills only the first page.
         for number in 2...UInt64(JobTable.pageSize) { _ = table.insert(uid(2 * number + 1)) }
         #expect(table.footprint == before)
     }

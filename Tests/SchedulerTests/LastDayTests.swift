@@ -13,6 +13,7 @@ import Vocabulary
             periods: [.init(schedule: daily, isPaused: false, through: .endOfTime)],
             lastEraEnd: nil
         )
+        // Time counts from 1970-01-01, so the last run is at 86,400 s and this is 8 days later.
         let later = Instant(unixSeconds: 9 * 86_400)
         #expect(timeline.next(after: Instant(unixSeconds: 86_400)) == nil)
         // It returns the time that was asked about, not the last day on which the job ran.

@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Scheduler
 
-/// A whole list by columns, and what is held of it.
+/// Tests how the scheduler loads the whole job list from pages, and what it keeps in memory.
 ///
 /// `at` hands a node an event at that second, and returns its actions as text. By default a job is
 /// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
@@ -16,7 +16,7 @@ import Vocabulary
         UID(Digest(high: SeededGenerator.mixed(UInt64(number)), low: 7).description)
     }
 
-    /// Jobs of all kinds; every fourth has a past of its own.
+    /// Jobs with varied schedules and rules; every fourth has an earlier schedule (an era).
     private func entries(_ count: Int, seed: UInt64, revision: UInt64 = 1) -> [JobEntry] {
         var random = SeededGenerator(seed: seed)
         let schedules = [
@@ -41,6 +41,7 @@ import Vocabulary
         }
     }
 
+    /// A page with one outline per entry; `start` is the number of outlines on earlier pages.
     private func page(
         _ entries: [JobEntry],
         isFirst: Bool = true,
@@ -65,7 +66,9 @@ import Vocabulary
         )
     }
 
-    /// Everything that comes out of a node while it claims for a minute and wins all.
+    /// Returns a node's actions during one minute, in steps of 250 ms, after `events`.
+    ///
+    /// Every cursor that the node reads is at second `cursor`, and it wins every claim.
     private func transcript(of events: [SchedulerEvent], readAt cursor: Double) -> [String] {
         var node = Transcript.node(slots: 1_000)
         var lines: [String] = []
@@ -107,6 +110,7 @@ import Vocabulary
                 page(Array(entries[..<30]), isLast: false),
                 page(Array(entries[30...]), isFirst: false, from: 30),
             ]
+            // For a list in two pages, this checks only that the node does varied work.
             #expect(Set(transcript(of: halves.map { .load($0) }, readAt: -100)).count > 10)
         }
     }
@@ -181,7 +185,7 @@ import Vocabulary
         return lines
     }
 
-    /// A later page of the outlines that the first one had.
+    /// A later page without outlines, whose rows refer to those of the first page.
     private func rows(_ entries: [JobEntry], isLast: Bool) -> JobPage {
         var page = page(entries, isFirst: false, isLast: isLast)
         page.outlines = []
@@ -194,6 +198,7 @@ import Vocabulary
         _ = node.at(2, .load(page([first], isLast: false)))
         _ = node.at(2, .removed([first.uid]))
         _ = node.at(2, .put([Transcript.entry("other", every: 7)]))
+        // `second` uses the outline of the removed job, which is plan 0; "other" has its own plan.
         _ = node.at(2, .load(rows([second], isLast: false)))
         #expect(node.machine.plans.count == 2)
         _ = node.at(3, .load(rows([], isLast: true)))
@@ -229,6 +234,7 @@ import Vocabulary
 
     @Test func `accepts a uid that resembles the numeric form of another kind of uid`() {
         var node = Transcript.node()
+        // The job table marks the keys of non-hexadecimal uids with `high == .max`.
         let odd = UIDBits(high: .max, low: 5).uid
         let entries = [uid(1), odd].map { old($0) }
         _ = node.at(2, .load(page(entries)))
@@ -304,7 +310,7 @@ import Vocabulary
         _ = node.at(2, .load(page([], isLast: false)))
         _ = node.at(3, .load(page([entries[0]])))
         #expect(node.machine.status.jobs == 1)
-        // Nor does what the broken one named count as named.
+        // The jobs that only an interrupted load has listed are removed by the next complete one.
         _ = node.at(4, .load(page([entries[2]], isLast: false)))
         _ = node.at(5, .load(page([entries[1]], isLast: false)))
         _ = node.at(6, .load(page([entries[0]])))
@@ -380,6 +386,7 @@ import Vocabulary
         #expect(first.hasPrefix("claim c1: a 1→10 +10, b 1→10 +10, c 1→10 +10"))
         let id = node.request("c1")
         let line = node.at(10.01, .withdrawn(id, [UID("b")]))
+        // The open claim makes the node wake in 1 s; b is held back for 5 s, until 15.01.
         #expect(line == "refresh b; wake 11.010")
         // Sent again, it names the rest only.
         _ = node.at(10.02, .claimUnknown(id))
@@ -397,6 +404,7 @@ import Vocabulary
         let uids = jobs.map(\.uid)
         _ = node.at(10.01, .withdrawn(node.request("c1"), uids))
         #expect(node.machine.status.claims == 0)
+        // The late answer starts nothing, and the jobs are held back for 5 s.
         #expect(node.at(10.02, won: "c1") == "wake 15.010")
     }
 

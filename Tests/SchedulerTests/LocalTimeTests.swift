@@ -7,7 +7,8 @@ import Vocabulary
     /// A row has the zone of a follower (`nil`: the job itself), how far the time is from a
     /// scheduled one, and how the local time begins.
     ///
-    /// A time that is not scheduled keeps its jitter.
+    /// A follower in UTC, the default, inherits the first job's zone. A time that is not scheduled
+    /// keeps its jitter, which moves it past midnight.
     @Test(
         arguments: [
             (nil, 0, "2001-09-09T23:59:59+08:00"), ("UTC", 0, "2001-09-09T23:59:59+08:00"),

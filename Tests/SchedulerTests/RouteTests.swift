@@ -7,7 +7,8 @@ import Vocabulary
 ///
 /// `at` hands a node an event at that second, and returns its actions as text. By default a job is
 /// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
-/// 10; `wake 11` asks to be woken then.
+/// 10; `wake 11` asks to be woken then. `read job` reads its cursor from the store, and `pass 10`
+/// leaves that time to the others. Each rank waits one more stagger, by default about 250 ms.
 @Suite struct `One scheduler among others` {
     private let uid = UID("job")
     private let shard = VirtualShard(of: UID("job"))
@@ -77,6 +78,7 @@ import Vocabulary
             }
             _ = second.at(10, .deadlineReached)
             _ = second.at(10.05, .settled([note]))
+            // After its stagger, the node checks the store only if the nodes' zone data differ.
             let line = second.at(10.32, .deadlineReached)
             #expect(line.hasPrefix("read") == isSplit, "\(line)")
         }
@@ -87,7 +89,7 @@ import Vocabulary
     @Test func `without a free slot passes a due job to the others at once`() {
         var full = node(0, slots: 0, entry())
         #expect(full.at(10, .deadlineReached) == "pass 10; wake 11")
-        // Once is enough.
+        // The pass is announced only once.
         #expect(full.at(10.1, .deadlineReached) == "wake 11.100")
         // Others have had their turn, so it reads before it claims.
         #expect(full.at(10.15, .slots(free: 1)) == "read job; wake 11.150")
@@ -101,6 +103,7 @@ import Vocabulary
         let other = try #require(
             (0..<99).map { "other\($0)" }.first { VirtualShard(of: UID($0)).ranked(pair) != order }
         )
+        // The two jobs rank the nodes in opposite orders, so this node is first for `jobs[rank]`.
         let jobs = ["job", other]
         var full = Transcript.node(rank, of: 2, slots: 0)
         _ = full.at(1, .put(jobs.map { Transcript.entry($0) }))
@@ -126,7 +129,7 @@ import Vocabulary
         _ = second.at(10, .deadlineReached)
         let claim = second.at(10.02, .passed([note], by: ranked[0]))
         #expect(claim == "claim c1: job 1→10 +10; wake 11.020")
-        // What comes before the instant is looked at counts as well.
+        // A pass that arrives before the job is due counts as well.
         var early = node(1, entry())
         _ = early.at(9.99, .passed([note], by: ranked[0]))
         #expect(claims(early.at(10, .deadlineReached)))
@@ -161,7 +164,7 @@ import Vocabulary
         // An older announcement changes nothing.
         _ = first.at(3, .ran([LastNode(job: uid, node: ranked[0], fence: FencingToken(4))]))
         #expect(first.at(10, .deadlineReached).hasPrefix("wake 10."))
-        // Where it ran is gone: the first of the others, once it is known.
+        // The node of the last run leaves, so this node takes over, after reading the cursor.
         _ = first.at(10.05, .members(ranked.filter { $0 != ranked[1] }.map { Candidate(name: $0) }))
         #expect(first.at(10.4, .deadlineReached).hasPrefix("read job"))
     }
@@ -202,7 +205,7 @@ import Vocabulary
                     count += 1
                     _ = node.at(second + 0.5, won: "c\(count)")
                 }
-                // What the others had is read, and let go.
+                // If it was another node's turn, the cursor shows that the time is already taken.
                 _ = node.at(second + 1.5, .deadlineReached)
                 _ = node.at(second + 1.6, .cursors([uid: time(second)]))
             }
@@ -224,6 +227,7 @@ import Vocabulary
         busy[1].running = 10
         _ = second.at(11, .members(busy))
         _ = second.at(11.1, won: "c1")
+        // It is now the most loaded, so it is neither second (one stagger) nor first.
         #expect(second.at(20, .deadlineReached).hasPrefix("wake 20.2") == false)
         #expect(!claims(second.at(20, .deadlineReached)))
     }
@@ -251,6 +255,7 @@ import Vocabulary
             _ = slower.at(Double(number * 10), .deadlineReached)
             _ = slower.at(Double(number * 10) + 5, won: "c\(number)")
         }
+        // Four times 5 s would exceed the limit of 2 s.
         #expect(slower.machine.status.stagger == .seconds(2))
         let apart = node(1, entry()) {
             $0[ranked[0]]?.clockOffset = .milliseconds(180)

@@ -14,9 +14,12 @@ final class Simulation {
     /// How often things go wrong, in percent.
     struct Faults {
         var refused = 0
+        /// Claims that the store applies, but whose response is lost.
         var unknownApplied = 0
+        /// Claims that never reach the store; the node cannot tell these from the ones above.
         var unknownLost = 0
         var notesLost = 0
+        /// The largest error of a node's clock, in milliseconds rather than percent.
         var clockOffset = 0
     }
 
@@ -67,6 +70,7 @@ final class Simulation {
     var starts: [Start: Int] = [:]
     var lateness: [Int64] = []
     var claims = 0
+    /// A hash of the events so far, with the constants of FNV-1a.
     var trace: UInt64 = 0xCBF2_9CE4_8422_2325
     private var random: SeededGenerator
     private var faults: Faults
@@ -260,6 +264,7 @@ final class Simulation {
             _ = try await store.renew(nodes[index].session)
         } catch {
             let life = nodes[index].life
+            // The session is lost: open a new one, but keep the machine and its clock.
             nodes[index].session = try await makeNode(index, offset: 0).session
             nodes[index].life = life
             handle(.trusted(until: nil), index)

@@ -25,6 +25,7 @@ import Vocabulary
     }
 
     @Test func `schedules follow the time zones when those have new rules`() throws {
+        // The signs of these names are inverted: `Etc/GMT-1` is one hour east of UTC.
         let isNew = Mutex(false)
         let zones = ZoneCatalog(release: "a") { _ in
             ZoneInfoFiles.bytes(named: isNew.withLock(\.self) ? "Etc/GMT+5" : "Etc/GMT-1")
@@ -107,6 +108,7 @@ import Vocabulary
             #expect(changes == [true, false])
             let rank = ranking.rank(Ranking.everybody, shard, .plain)
             #expect(rank == shard.ranked(names).firstIndex(of: me))
+            // A draining node runs nothing, and a node without the tag cannot run this job.
             members[0].isDraining = true
             members[1].tags = [:]
             _ = ranking.update(members)
@@ -148,6 +150,7 @@ import Vocabulary
             absences.begin(.refused, at: seconds(start))
             absences.end(.refused, at: seconds(start + 1))
         }
+        // Of the 20 outages, `StoreOutages.limit` are kept.
         #expect(absences.all(at: seconds(300)).count == 8)
     }
 }

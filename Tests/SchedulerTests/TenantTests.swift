@@ -56,14 +56,17 @@ import Vocabulary
         var node = Transcript.node(slots: 1_000)
         _ = node.at(1, .put(manyJobs))
         _ = node.at(60, .deadlineReached)
+        // The pause starts at 20 ms, and doubles with each claim that is refused entirely.
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
         // It now tries only 32 runs at a time, in two claims of 16.
         #expect(node.plan("c2")?.items.map(\.job) == manyJobs[..<16].map(\.uid))
         _ = node.at(60.5, won: "c2") { $0.map { _ in .overQuota } }
         #expect(node.plan("c3")?.items.map(\.job) == manyJobs[16..<32].map(\.uid))
+        // Three refused claims make a pause of 160 ms.
         #expect(node.at(60.5, won: "c3") { $0.map { _ in .overQuota } } == "wake 60.661")
         _ = node.at(61, .deadlineReached)
+        // Once the first 32 jobs have won, the node goes on to the 33rd.
         #expect((node.at(61, won: "c4") + node.at(61, won: "c5")).contains("job-132 1→60"))
     }
 

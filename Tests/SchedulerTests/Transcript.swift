@@ -8,7 +8,8 @@ import Vocabulary
 /// Drives one machine and writes down its actions; times count in seconds from a full minute.
 ///
 /// `claim c1: job 1→30 -1..10×1 misfire +20! +30` is the first claim. It moves the cursor of `job`
-/// from 1 to 30, skips one time up to 10, catches up on 20, and runs 30 on time.
+/// from 1 to 30, skips one time up to 10, catches up on 20, and runs 30 on time. Every other
+/// action is named after its case of `SchedulerAction`, except that `read` is `readCursors`.
 struct Transcript {
     static let origin = Instant(unixSeconds: 1_000_000_020)
 
@@ -121,6 +122,7 @@ struct Transcript {
         let (whole, rest) = (milliseconds / 1_000, abs(milliseconds % 1_000))
         guard rest > 0 else { return "\(whole)" }
         let digits = "\(rest.padded(to: 3))"
+        // Between -1 and 0, `whole` is 0 and has no sign of its own.
         return "\(milliseconds < 0 && whole == 0 ? "-" : "")\(whole).\(digits)"
     }
 }

@@ -7,7 +7,12 @@ import Vocabulary
 ///
 /// By default a job is created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor
 /// from 1 to 10 and runs 10; `wake 11` asks to be woken then. `-1..80×8` skips eight times, and `!`
-/// marks a catch-up.
+/// marks a catch-up. `read` fetches a job's cursor, `refresh` asks for its definition, and
+/// `settle 10` announces that the job's shard is decided up to 10. `won:` answers a claim.
+///
+/// While a claim or read is outstanding, the node asks to be woken within a second; a wake 1 ms
+/// ahead means at once. `node(1, of: 2)` is ranked second. Its turn comes after a stagger of 250 ms
+/// and up to 62 ms of jitter, so for a run at 10 it has always come by 10.313.
 @Suite struct `One scheduler` {
     private let uid = UID("job")
     private let shard = VirtualShard(of: UID("job"))
@@ -153,7 +158,7 @@ import Vocabulary
         #expect(node.at(10.03, won: "c1") == "wake 11.030")
         #expect(node.at(12, .trusted(until: until)) == "read job; wake 13")
         #expect(node.at(12.1, .cursors([uid: time(1)])) == "claim c2: job 1→10 +10; wake 13.100")
-        // The trust ends at second 20, by the clock that nobody sets.
+        // The monotonic clock is 100 s ahead of the transcript, so the trust ends at second 20.
         _ = node.at(12.2, won: "c2")
         #expect(node.at(20, .deadlineReached) == "wake 21")
     }
@@ -162,6 +167,7 @@ import Vocabulary
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
+        // After a stale claim, the job is held back for 5 s.
         let stale = ClaimOutcome.stale(current: Revision(epoch: 1, sequence: 2))
         #expect(node.at(10.02, won: "c1") { _ in [stale] } == "refresh job; wake 15.020")
         #expect(node.at(11, .deadlineReached) == "wake 15.020")
@@ -173,6 +179,7 @@ import Vocabulary
         var node = Transcript.node()
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
+        // The node waits for the 0.2 s that the store's clock lacks to reach 10.
         #expect(node.at(10.02, won: "c1") { _ in [.early(clock: time(9.8))] } == "wake 10.220")
         #expect(node.at(10.22, .deadlineReached) == "read job; wake 11.220")
     }
@@ -191,6 +198,7 @@ import Vocabulary
         var node = Transcript.node(slots: 0)
         _ = node.at(1, .put([entry { $0.spec.misfire = .skip }]))
         let line = node.at(95, .deadlineReached)
+        // The time 90 is not missed, and needs a slot, so the claim ends at 80.
         #expect(line == "claim c1: job 1→80 -1..80×8 misfire; wake 96")
     }
 
@@ -205,6 +213,7 @@ import Vocabulary
         #expect(first == "claim c1: j1 1→10 +10, j2 1→10 +10; wake 10.001")
         let second = node.at(10.001, .deadlineReached)
         #expect(second == "claim c2: j3 1→10 +10, j4 1→10 +10, j5 1→10 +10; wake 11.001")
+        // At most two claims are in flight, so `j6` waits for a response.
         #expect(node.at(10.002, .deadlineReached) == "wake 11.002")
         let third = node.at(10.02, won: "c1")
         #expect(third.hasPrefix("start j1 10; start j2 10; claim c3: j6 1→10 +10; settle 10"))
@@ -247,7 +256,7 @@ import Vocabulary
         late.jitter = .seconds(5)
         let jittered = entry { $0.spec.rules = late }
         let line = node.at(1, .put([jittered]))
-        // The same part of the five seconds for ever; which one follows from the job's uid.
+        // The job's uid fixes its delay at 3.158 s of the 5, for every scheduled time.
         #expect(line == "wake 3.158")
         let punctual = entry(revision: 2) {
             $0.eras = [
@@ -287,6 +296,7 @@ import Vocabulary
         #expect(node.at(5, .pendingStarts([start])).hasPrefix("wake 5.2"))
         #expect(node.at(5.4, .deadlineReached) == "claim c1: job trigger 7; wake 6.400")
         #expect(node.at(5.41, .pendingStarts([])) == "wake 6.410")
+        // The transcript grants every pending start with the scheduled time 0.
         #expect(node.at(5.42, won: "c1").hasPrefix("start job 0; wake"))
         #expect(node.at(9, .deadlineReached).hasPrefix("wake"))
     }

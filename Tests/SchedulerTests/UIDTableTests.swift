@@ -8,6 +8,7 @@ import Testing
     func `finds jobs with equal hashes, also after others of them were removed`(hash: UInt64) {
         var table = UIDTable()
         let slots: Range<JobSlot> = 0..<40
+        // The closures return the hash of a stored slot, which is the same for all.
         for slot in slots {
             if table.isFull(for: hash) { table.grow(for: hash) { _ in hash } }
             table.insert(slot, hash)

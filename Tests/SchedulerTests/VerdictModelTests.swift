@@ -22,6 +22,7 @@ private struct VerdictCase {
         func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &random) }
         let periods: [Int64?] = [1, 2, 3, 7, 20, nil]
         var spec = JobSpec(task: .shell(ShellTask(command: "true")))
+        // Only an earlier era may lack a schedule, so this draw leaves out `nil`.
         let period = periods[Int(draw(0...4))]
         spec.schedule = period.map { "@every \($0)s" }
         spec.misfire =
@@ -74,6 +75,7 @@ private struct VerdictCase {
         for second in first...last {
             guard let era = eras.first(where: { second <= $0.through }), let period = era.period
             else { continue }
+            // `seconds(0)` is Unix time 1,000,000,000, and `@every` counts from Unix time 0.
             if (1_000_000_000 + second) % period == 0 { due.append((second, era.isPaused)) }
         }
         // A time of the last five seconds is on time, and is never skipped for an outage.
@@ -154,6 +156,8 @@ private struct VerdictCase {
             )
             #expect(sample.verdicts(of: [plan]) == sample.verdicts(), "seed \(seed)")
             #expect(plan.end == .complete, "seed \(seed)")
+            // The cursor advances to the last due time or, if that is later, to the end of the last
+            // era, provided that it has ended.
             let last = sample.verdicts().keys.max().map { seconds($0) } ?? sample.cursor
             let era = sample.job.eras.map(\.until).max().flatMap { $0 <= sample.now ? $0 : nil }
             #expect(plan.to == max(last, era ?? last, sample.cursor), "seed \(seed)")

@@ -53,6 +53,7 @@ func plan(
     )
 }
 
+/// The `count` skipped times after second `from`, up to and including second `through`.
 func skip(
     _ from: Int64,
     _ through: Int64,
@@ -98,6 +99,7 @@ func skip(
         let job = job(every: 86_400) { $0.spec.misfire = .skip }
         let due = try #require(try timeline(of: job).next(after: seconds(0))?.time)
         let before = due.advanced(by: .seconds(-1))
+        // The default start deadline is 60 seconds.
         let onTime = try plan(job, from: before, at: due.advanced(by: .seconds(60)))
         #expect(onTime.runs.map(\.scheduledTime) == [due])
         let late = try plan(job, from: before, at: due.advanced(by: .milliseconds(60_001)))
@@ -120,6 +122,7 @@ func skip(
     @Test func `after a short stall an every-second job runs for the last five seconds only`()
         throws
     {
+        // Times up to `lateAfter`, five seconds, ago still run, although later ones are due.
         let plan = try plan(job(every: 1), from: seconds(0), at: seconds(20))
         #expect(plan.runs == (15...20).map { Run(seconds($0), .schedule) })
         #expect(plan.skips == [skip(0, 14, 14, .misfire)])
@@ -212,6 +215,7 @@ func skip(
         #expect(plan1.runs.isEmpty)
         let holding = job(every: 10)
         let plan2 = try plan(holding, from: seconds(0), at: seconds(38), absences: away)
+        // Second 30 is within the start deadline and no later time is due, so it is on schedule.
         #expect(plan2.runs == [Run(seconds(30), .schedule)])
     }
 
@@ -224,6 +228,7 @@ func skip(
             limits: PlanLimits(scheduledTimes: 100, runs: 0)
         )
         #expect(plan.end == .noSlot)
+        // The times up to 260 are skipped, which needs no slot; the run at 320 must wait.
         #expect(plan.to == seconds(260))
         #expect(plan.runs.isEmpty)
     }

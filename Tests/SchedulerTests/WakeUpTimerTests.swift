@@ -15,6 +15,7 @@ import Vocabulary
 
     @Test func `is replaced only by an earlier timer, and then does not fire`() {
         var timer = WakeUpTimer()
+        // A request returns `nil` if the timer is already set for that time or an earlier one.
         let set = [800, 900, 800, 200].map {
             timer.request(after: .milliseconds($0), from: time(0))
         }

@@ -8,6 +8,9 @@ import Vocabulary
 /// `at` hands a node an event at that second, and returns its actions as text. By default a job is
 /// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
 /// 10; `wake 11` asks to be woken then. `-1..60×1` skips one time in that range.
+///
+/// The seconds passed to `at` are true time, but a `wake` is by the node's clock, which adds
+/// `clockOffset`. While a read or a claim is pending, the node wakes after 1 s at the latest.
 @Suite struct `A node whose wall clock is wrong` {
     private let uid = UID("job")
 
@@ -22,6 +25,7 @@ import Vocabulary
         _ = node.at(4, .put([old]))
         let first = node.at(4.01, .cursors([uid: time(0)]))
         #expect(first.hasPrefix("claim c1: job 0→300"), "\(first)")
+        // By the store's clock, 10 is due in 6 s, but a refused job is held for at most 5 s.
         #expect(node.at(4.02, won: "c1") { _ in [.early(clock: time(4))] } == "wake 309.020")
         return node
     }
@@ -60,6 +64,8 @@ import Vocabulary
     @Test func `returns to its own clock after a while`() {
         var node = ahead(.latest)
         node.clockOffset = .zero
+        // After the clock has jumped back, the hold is cut to 5 s. By then the store's time, which
+        // was read at 4.02 and is used for 10 s, no longer applies.
         #expect(node.at(9.1, .deadlineReached) == "wake 14.100")
         #expect(node.at(14.1, .deadlineReached).hasPrefix("read job"))
         #expect(node.at(14.2, .cursors([uid: time(0)])) == "claim c2: job 0→10 +10; wake 15.200")
@@ -77,7 +83,7 @@ import Vocabulary
         _ = node.at(10, .deadlineReached)
         let claim = node.at(10.01, .cursors([uid: time(1)]))
         #expect(claim == "claim c1: job 1→10 +10; wake 311.010", "\(claim)")
-        // The store has not objected, so the node's clock counts.
+        // A jump is distrusted for 3 s. If the store has not objected by then, the new time counts.
         var alone = Transcript.node()
         _ = alone.at(1, .put([Transcript.entry { $0.spec.misfire = .skip }]))
         alone.clockOffset = .seconds(300)
@@ -96,7 +102,7 @@ import Vocabulary
         _ = second.at(2, .members([Candidate(name: ranked[0]), doubtful]))
         _ = second.at(3, .deadlineReached)
         second.clockOffset = .zero
-        // Nobody comes, goes or changes: the audit that is due then must not be what it waits for.
+        // The jump itself must cause the read, since no change of membership follows.
         let lines = [4.0, 4.5, 5].map { second.at($0, .deadlineReached) }
         #expect(lines.contains { $0.contains("read job") }, "\(lines)")
     }
@@ -117,7 +123,7 @@ import Vocabulary
         lines.append(second.at(6, .deadlineReached))
         #expect(lines.contains { $0.contains("read job") }, "\(lines)")
         #expect(second.at(6.1, .cursors([uid: time(1)])) == "wake 10")
-        // The first does nothing: so the second does it in its turn.
+        // The first node claims nothing, so this one does after 250 ms and up to 62 ms of jitter.
         _ = second.at(10, .deadlineReached)
         _ = second.at(10.32, .deadlineReached)
         let claim = second.at(10.33, .cursors([uid: time(1)]))

@@ -35,9 +35,10 @@ import Vocabulary
         _ = node.at(2, slots(1))
         _ = node.at(10, .deadlineReached)
         #expect(node.plan("c1")?.items.count == 1)
+        // The slot is reserved while the claim is in flight, and counts as used once it is won.
         #expect(!node.at(10.01, slots(1)).contains("claim"))
         #expect(!node.at(10.02, won: "c1").contains("claim"))
-        #expect(node.at(10.5, slots(1)).contains("claim c2"))
+        #expect(node.at(10.5, slots(1)).contains("claim c2"))  // A new report frees it.
     }
 
     @Test(arguments: [("node-0", false), ("other", true), ("drained", false), ("absent", false)])
@@ -55,6 +56,8 @@ import Vocabulary
             $0.spec.task = .worker(WorkerTask(app: "billing", handler: "mail"))
         }
         _ = node.at(3, .put([mail, pinned]))
+        // Coverage is how many of a worker's jobs this node may run. `mail` may run here. A job
+        // that is pinned to a drained or absent node can run nowhere, and does not count.
         let placement = node.machine.workerPlacement
         #expect(placement.coverage(Self.app, ["close", "unused"]) == (isSent ? .empty : .complete))
         #expect(placement.coverage(Self.app, ["close", "mail"]) == (isSent ? .partial : .complete))

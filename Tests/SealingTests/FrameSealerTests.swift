@@ -64,6 +64,7 @@ import Testing
     }
 
     @Test func `a point that gives a predictable secret is refused`() {
+        // The points 0 and 1 have a low order on Curve25519, so any key gives the same secret.
         let nothing = [UInt8](repeating: 0, count: 32)
         #expect(EphemeralKey().shared(with: nothing) == nil)
         #expect(EphemeralKey().shared(with: [1] + nothing.dropLast()) == nil)
@@ -81,6 +82,7 @@ import Testing
             damaged[place] ^= 1
             #expect(mine.open(damaged) == nil)
         }
+        // The shortest valid message has 48 bytes, which is `Identity.overhead`.
         for count in [0, 47, 48, 100] {
             #expect(mine.open([UInt8](repeating: 7, count: count)) == nil)
         }

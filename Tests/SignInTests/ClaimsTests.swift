@@ -17,6 +17,7 @@ import Vocabulary
         ] as [([String: Value], Bool)]
     )
     func `have an address only if it is verified`(flags: [String: Value], counts: Bool) {
+        // `email` also serves as the groups claim. Without a name, the subject 7 is the name.
         let said = claims(flags.merging(["email": "Ada@example.org"]) { $1 }, groups: "email")
         #expect(said.userName == (counts ? "ada@example.org" : "7"))
         #expect(said.verifiedAddress == (counts ? "Ada@example.org" : nil))
@@ -42,6 +43,7 @@ import Vocabulary
 
     @Test func `take an address and its verification from one document`() {
         var said = claims(["email": "boss@example.org"])
+        // This is about another subject, and the next has no address of its own.
         said.add(userInfo: ["sub": "8", "email": "boss@example.org", "email_verified": true])
         #expect(said.verifiedAddress == nil)
         said.add(userInfo: ["sub": "7", "email_verified": true])

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import SignIn
 
-/// `make test-system` goes the whole way with a real provider.
+/// `make test-system` tests a complete sign-in with a real provider.
 @Suite struct `An identity provider's response` {
     private let flow = OpenIDFlow(callback: "https://rota.example/sso/callback")
 
@@ -20,6 +20,7 @@ import Vocabulary
             groups: [],
             commands: [Command("serve", "", options: MemberProgram.master.options, examples: [])]
         )
+        // Each is GROUP=ROLE@TENANT; the first group is called `cn=ops`.
         let roles = ["cn=ops=editor@shop", "all=reader@shop", "it=admin@*"].flatMap {
             ["--oidc-role", $0]
         }
@@ -28,6 +29,7 @@ import Vocabulary
         return try OpenIDProvider(given)
     }
 
+    /// Claims that are valid at time 0, when `read` checks them; `exp` is in seconds.
     private var validClaims: Value {
         [
             "iss": "https://id.example", "aud": "rota", "exp": 1, "nonce": .string(flow.nonce),
@@ -36,6 +38,8 @@ import Vocabulary
     }
 
     private func read(_ claims: Value) throws -> Value? {
+        // The token is HEADER.CLAIMS.SIGNATURE. `e30` encodes `{}`, and the signature is not
+        // checked.
         try provider()?.payload(of: "e30.\(Base64.urlText(JSON.bytes(claims))).x", flow, at: .epoch)
     }
 

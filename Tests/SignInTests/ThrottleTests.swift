@@ -8,6 +8,8 @@ import Vocabulary
         var (throttle, now, waits) = (
             AttemptThrottle(), MonotonicInstant(sinceBoot: .zero), [Int64]()
         )
+        // After five free attempts, refused and admitted ones alternate. The last is admitted, so
+        // the name's longest wait of ten seconds has just begun.
         for _ in 1...101 {
             guard let wait = throttle.attempt("ada", from: "thief", at: now) else { continue }
             waits.append(wait.components.seconds)

@@ -30,12 +30,12 @@ package final class EtcdServer: Sendable {
         endpoint = String(try #require(place, "testnet/etcd said: \(url)"))
     }
 
-    /// The one that tests share which do it no harm; each has a prefix of its own in it.
+    /// The server shared by tests that do not disturb it; each uses its own key prefix.
     package static func share() throws -> EtcdServer { try shared.get() }
 
-    /// SIGKILL: what a power cut leaves.
+    /// Ends the server with SIGKILL, to simulate a power failure.
     package func kill() async throws { try await Self.run(["kill", folder]) }
-    /// The same data on the same ports.
+    /// Restarts the server with the same data, on the same ports.
     package func start() async throws { try await Self.run(["start", folder]) }
     package func stop() async throws { try await Self.run(["stop", folder]) }
 

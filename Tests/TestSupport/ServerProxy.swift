@@ -53,6 +53,7 @@ package final class ServerProxy: Sendable {
     /// that response is lost.
     package func loseAnswers(with mark: String, times: Int = 1) {
         state.withLock {
+            // PostgreSQL's protocol ends a string, such as a command tag, with a zero byte.
             $0.answerMark = Array(mark.utf8) + [0]
             $0.lossesOfAnswers = times
         }
@@ -134,6 +135,7 @@ package final class ServerProxy: Sendable {
         }
     }
 
+    /// Forgets `pipe`; its sockets close when the last reference to them is released.
     private func end(_ pipe: Pipe) {
         guard state.withLock({ $0.pipes.removeValue(forKey: pipe.client.descriptor) }) != nil else {
             return

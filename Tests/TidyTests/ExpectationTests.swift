@@ -14,7 +14,7 @@ import Testing
         let tests = files.flatMap { file in
             file.functionTexts.filter(\.isTest).map { (path: file.path, text: $0) }
         }
-        #expect(tests.count > 1_000)
+        #expect(tests.count > 1_000)  // The search for tests must itself have worked.
         let places = tests.flatMap { test in test.text.silentReturns.map { "\(test.path):\($0)" } }
         #expect(places == [], "use try #require, Issue.record or .enabled(if:)")
     }
@@ -54,6 +54,7 @@ import Testing
             }
             """
         )
+        // These are line numbers in the sample.
         #expect(file.functionTexts.flatMap(\.silentReturns) == [2, 4, 6])
     }
 

@@ -32,6 +32,7 @@ struct FunctionText {
             guard line == "return" || line.hasSuffix("{ return }") || line.hasSuffix(": return")
             else { return false }
             let around = linesAround(index)
+            // A `return` on its own line may follow an `Issue.record` anywhere in its block.
             let block = lines[(line == "return" ? around.first ?? index : index)...index]
             return !block.contains { $0.has("Issue.record(") }
                 && around.allSatisfy { lines[$0].isControlFlow }
@@ -90,6 +91,7 @@ extension String {
 
     /// Whether a block that this line opens is a branch or a loop, and so no closure.
     fileprivate var isControlFlow: Bool {
+        // "] {" and a lone "{" end the header of a statement that spans several lines.
         let openers = [
             "if ", "guard ", "else", "for ", "while ", "repeat ", "do ", "case ", "default:",
             "} else", "} catch", "] {",

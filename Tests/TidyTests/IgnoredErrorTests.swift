@@ -9,6 +9,7 @@ import Testing
                 && file.lines.contains { $0.contains(" try? ") || $0.contains("(try? ") }
         }
         let names = Set(ignoring.compactMap { $0.path.split(separator: "/").last })
+        // The first file defines those functions; the second ignores the cancellation of a sleep.
         #expect(names == ["IgnoredErrors.swift", "ActivityMonitor.swift"])
     }
 }

@@ -104,6 +104,7 @@ import Testing
             let cells = line.split(separator: "|", omittingEmptySubsequences: false)
                 .map { $0.filter { $0 != "`" } }
                 .map { $0.split(separator: " ").joined(separator: " ") }
+            // Four columns give six pieces, with the empty ones outside the outer bars.
             guard cells.count == 6, let layer = Int(cells[1]) else { continue }
             modules[cells[2]] = Module(layer: layer, group: cells[3] == "–" ? nil : cells[3])
         }

@@ -28,6 +28,7 @@ struct SourceFile {
         Set(
             lines.filter { $0.has("import ") }.compactMap { line in
                 let words = line.split(separator: " ")
+                // Up to two modifiers may precede `import`, and only the module follows.
                 guard let at = words.firstIndex(of: "import"), at <= 2, words.count == at + 2 else {
                     return nil
                 }
@@ -49,6 +50,8 @@ struct SourceFile {
                 [" ", ")", ">", "{"].contains(where: $0.dropFirst(indent.count).hasPrefix)
                     && $0.hasPrefix(indent)
             }
+            // The body opens on the first line at the function's own indentation that ends with a
+            // brace. A protocol requirement has none.
             let opening = ((number - 1)..<continuation.endIndex).first {
                 lines[$0].hasSuffix("{") && !lines[$0].hasPrefix(indent + " ")
             }

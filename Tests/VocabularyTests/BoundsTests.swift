@@ -35,11 +35,13 @@ import Vocabulary
     }
 
     @Test func `count together, whichever fields they stand in`() {
+        // Four fields of 1,024 KiB reach the limit of 4 MiB exactly.
         #expect(tasks(withFieldsOf: 1_024).map(fits) == [true, true, true, true, true])
         #expect(tasks(withFieldsOf: 1_025).map(fits) == [false, false, false, false, false])
     }
 
     @Test func `have less room in the payload of an application`() {
+        // The limit here is 256 KiB, and each task has twice `size`.
         for (size, isTaken) in [(128, true), (129, false)] {
             var worker = WorkerTask(app: "a", handler: "h")
             worker.payload = ["a": .string(Self.text(size)), "b": [.string(Self.text(size))]]
@@ -84,6 +86,7 @@ import Vocabulary
     @Test func `ends at its count or byte limit, and continues after its last item`() {
         #expect(filled([1, 1], limit: 2) == "2 end")
         #expect(filled([1, 1, 1], limit: 2) == "2 c1")
+        // The result is the count and the cursor. Only two of these fit in a page's 2 MiB.
         #expect(filled([900_000, 900_000, 900_000, 1]) == "2 c1")
     }
 
@@ -94,6 +97,7 @@ import Vocabulary
 
     @Test func `advances although its filter matches nothing that it reads`() {
         var page = ListPage<Int>()
+        // Skipped items count against the page's 2 MiB too, so the third ends it.
         let goesOn = ["a", "b", "c"].map { page.skip(bytes: 900_000, cursor: $0) }
         #expect(goesOn == [true, true, false])
         #expect(page.items.isEmpty && page.next == "b")

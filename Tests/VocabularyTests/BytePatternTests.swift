@@ -49,6 +49,7 @@ import Vocabulary
         #expect(throws: ValidationError.self) {
             try BytePattern("((((){1000}){1000}b){1000}){9}")
         }
+        // The two patterns above expand beyond 1,000 steps, and groups may nest only 20 deep.
         let deep = String(repeating: "(", count: 50) + String(repeating: ")", count: 50)
         #expect(throws: ValidationError.self) { try BytePattern(deep) }
     }

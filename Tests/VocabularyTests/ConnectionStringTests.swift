@@ -36,12 +36,14 @@ import Vocabulary
 
     @Test func `a template is validated by the text around its names`() throws {
         for text in [
+            // A name may supply the whole string or a value; `{{open}}` is a literal `{{`.
             "{{secret.A}}", "DSN={{secret.A}}", "shop_{{shard}}", "Driver=X;Server={{node}}.db",
             "DSN=a;Database={{open}}x",
         ] {
             #expect(detail(text, template: true) == nil, "\(text)")
         }
         for text in [
+            // A name may not supply the driver or a key, and a password has a field of its own.
             "Driver={{secret.A}}", "Driver=a{{node}}", "DSN=a;{{secret.A}}=b",
             "DSN=a;{{secret.A}}", "DSN=a;Pwd={{secret.A}}", "DSN=a;Pass Word=x",
         ] {

@@ -26,6 +26,7 @@ import Vocabulary
         }
     }
 
+    /// The second URL is ambiguous, since `8443/@ops?to=a` could also be a password.
     @Test(arguments: [
         ("https://chat.example/hooks/a@b/c", "chat.example", false),
         ("https://chat.example:8443/@ops?to=a@b", "chat.example:8443", true),

@@ -17,6 +17,10 @@ import Vocabulary
     }
 
     /// Each case has the slots, whether tenants and whether jobs share them, and what one job gets.
+    ///
+    /// A job leaves a sixteenth, rounded down: 64 - 4 = 60. If tenants share, the tenant first
+    /// leaves a sixteenth too: 64 - 4 - 3 = 57. Sharing leaves at least one slot, but never takes
+    /// the only one.
     @Test(arguments: [
         (64, false, false, 60), (64, false, true, 60), (64, true, true, 57), (256, true, true, 225),
         (4, false, false, 4), (4, false, true, 3), (2, true, true, 1), (1, true, true, 1),
@@ -51,6 +55,7 @@ import Vocabulary
         let taken = (0..<places).map {
             fill(places, for: .init(tenant: "a", name: "\($0)"), in: &held)
         }
+        // The second job got a slot, although the first had taken all that it could.
         #expect(taken[1] > 0)
         #expect(fill(places, for: .init(tenant: "b", name: "x"), in: &held) > 0)
         #expect(held.total <= places)
@@ -62,6 +67,7 @@ import Vocabulary
         let alone = FairShare.runs(amongTenants: false, amongJobs: true)
         _ = fill(places, for: .init(tenant: "a", name: "hog"), in: &held, by: alone)
         #expect(fill(places, for: .init(tenant: "a", name: "hog"), in: &held) == 0)
+        // Another job of the same tenant gets its first slot, and no more, from the reserve.
         #expect(fill(places, for: .init(tenant: "a", name: "x"), in: &held) == 1)
         #expect(fill(places, for: .init(tenant: "a", name: "x"), in: &held) == 0)
         #expect(fill(places, for: .init(tenant: "b", name: "x"), in: &held) > 0)
@@ -75,9 +81,13 @@ import Vocabulary
             for holder in holders { _ = fill(64, for: holder, in: &held) }
             if held[holders[0]].own > held[holders[1]].own { held.add(-1, for: holders[0]) }
         }
+        // Each ends up with nearly half of the 64 slots.
         #expect(holders.allSatisfy { held[$0].own >= 29 }, "\(holders.map { held[$0].own })")
     }
 
+    /// Each case has the uses of a capacity of 100, and the most that one of them may keep.
+    ///
+    /// Small uses are kept whole, and the others divide the rest: (100 - 10) / 2 = 45.
     @Test(
         arguments: [
             ([10, 20], 100), ([10, 500], 90), ([10, 500, 70], 45), ([200, 300], 50), ([], 100),

@@ -21,6 +21,7 @@ import Vocabulary
         for text in ["PT-5S", "PT-0.5S", "PT-1H-30M-1.25S", "-PT5S", "P-1DT-1H"] {
             #expect(DurationText.parseDelay(text) == .zero, "\(text)")
         }
+        // Mixed or doubled signs, months, and a sign in Rota's own notation are refused.
         for text in ["PT1H-5S", "PT-1M90S", "-PT-5S", "P-1M", "-5s"] {
             #expect(DurationText.parseDelay(text) == nil, "\(text)")
         }
@@ -34,6 +35,7 @@ import Vocabulary
         for (text, expected) in cases {
             #expect(DurationText.parseAllowingISO8601(text).map(DurationText.format) == expected)
         }
+        // These are incomplete, of variable length, negative, out of order, or too large.
         for text in ["P", "PT", "P1M", "P1Y", "P1DT", "PT-5S", "PT1S1M", "PT99999999999999999999H"]
         {
             #expect(DurationText.parseAllowingISO8601(text) == nil, "\(text)")

@@ -3,6 +3,7 @@ import Vocabulary
 
 /// Swift treats a character with a combining accent as a different one, but a shell does not.
 @Suite struct `A character with a combining mark` {
+    /// U+0301 joins the character before it, and U+0600 the one after it: here, the quote.
     @Test(arguments: [("", "\u{301}"), ("\u{600}", "")])
     func `cannot end the quotes of a shell's word`(before: String, after: String) {
         let quoted = "\(before)'\(after); id".shellQuoted

@@ -14,6 +14,7 @@ import Vocabulary
             var lines = input.split(separator: 0x0A, omittingEmptySubsequences: false)
             if lines.last?.isEmpty == true { lines.removeLast() }
             var search = start
+            // The text is split at one of its seven positions, which varies with the number.
             search.read(Array(input[..<(number % 7)]))
             search.read(Array(input[(number % 7)...]))
             let expected = lines.firstIndex { pattern.isFound(in: $0) }.map { $0 + 1 }

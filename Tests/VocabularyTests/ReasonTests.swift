@@ -23,6 +23,7 @@ import Vocabulary
     }
 
     @Test func `uses the first wording whose values are present`() {
+        // `[[a||b]]` gives the first wording whose values are all present, or else nothing.
         let started = Sentence<String?, [String], Bool>(
             "started",
             "started[[ by {user}|| after {jobs}]][[{is_late}, late]]"
@@ -66,7 +67,9 @@ import Vocabulary
         #expect(values["list"]?.array?.count == Problem.textBytes)
     }
 
-    /// As releases 0.1.0 and 0.2.0 have stored them.
+    /// Each row has a sentence as releases 0.1.0 and 0.2.0 stored it, and its code.
+    ///
+    /// A sentence that matches no declaration exactly has the code `relayed`.
     @Test(arguments: [
         ("node web1 was lost", "node-lost"), ("node web1 ended its session", "session-closed"),
         ("the task had nothing to do (exit 3)", "nothing-to-do"),
@@ -107,6 +110,7 @@ import Vocabulary
         let depth = sequence(first: Value.object(sentences.reason(parsing: endless).values)) {
             $0["note"]?["values"]
         }
+        // At most four notes are split off, which gives five levels with the reason itself.
         #expect(Array(depth).count == 5)
     }
 }

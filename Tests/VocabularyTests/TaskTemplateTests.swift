@@ -12,6 +12,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row is a path and the value of `parameters.id`; `{{job}}` is always ".".
         ("{{parameters.id}}", ".."), ("{{parameters.id}}", "."), ("{{parameters.id}}/x", ".."),
         ("{{parameters.id}}?a=1", ".."), ("{{parameters.id}}#a", ".."),
         (".{{parameters.id}}", "."), (".{{parameters.id}}", ""), ("%2E{{parameters.id}}", "."),
@@ -48,6 +49,7 @@ import Vocabulary
     @Test func `gives a value that cannot end its string`() throws {
         let template = try TaskTemplate(#""{{json.parameters.a}}" "{{ json.secret.S }}" {{job}}"#)
         let values = [
+            // U+0301 combines with the quote into one `Character`; the quote must still be escaped.
             "parameters.a": "x\", \\ \n\u{1}\u{1F}é", "secret.S": "\"\u{301}", "job": "\"",
         ]
         #expect(

@@ -33,9 +33,9 @@ import Vocabulary
             (Array("a\r\nb\r\nM".utf8) + [0xFC] + Array("ller\n".utf8), .notUTF8(line: 3)),
             (Array("a\nb\u{0}".utf8), .hasNUL(line: 2)),
             (Array("a\u{0}b\u{0}".utf8), .hasNUL(line: 1)),
-            ([0xFF, 0xFE, 0x61], .invalidUTF16),
-            ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], .invalidUTF16),
-            ([0xFE, 0xFF, 0xD8, 0x00], .invalidUTF16),
+            ([0xFF, 0xFE, 0x61], .invalidUTF16),  // An odd number of bytes.
+            ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], .invalidUTF16),  // This is UTF-32.
+            ([0xFE, 0xFF, 0xD8, 0x00], .invalidUTF16),  // Half of a surrogate pair.
         ] as [([UInt8], TextFileError)] {
             #expect(throws: expected) { try TextFileDecoder.read(bytes) }
         }

@@ -5,6 +5,9 @@ import Vocabulary
     private let shell = TaskSpec.shell(ShellTask(command: "true"))
     private let worker = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
 
+    /// Why the end of a run is unconfirmed, or `nil` if it is certain.
+    ///
+    /// `reason` is the text of an old record, from which the facts are inferred.
     private func doubt(_ state: RunState, _ reason: String, _ task: TaskSpec?) -> UnconfirmedEnd? {
         doubt(state, RunEnding(legacyText: reason), task)
     }

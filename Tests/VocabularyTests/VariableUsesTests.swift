@@ -1,6 +1,10 @@
 import Testing
 import Vocabulary
 
+/// `needed` has the variables that may be read before they are definitely set.
+///
+/// `inherited` is more lenient: any earlier assignment counts, even a conditional one, and the
+/// variables that every task gets are left out.
 @Suite struct `The variables of a command` {
     @Test(arguments: [
         "rm -r $dir/", "rm \"${dir}\"", "${dir:-/tmp}", "${dir%/*}", "${#dir}", "${!dir}", "$(dir)",
@@ -55,6 +59,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // An assignment before a command, as in `A=1 go`, applies to that command alone.
         ("A=/x prepare; rm $A", ["A"]), ("A='x y' B=$(date +%F) # why\n$A $B", []),
         ("A=$(ls | wc -l); $A", []), ("export A=1 B=2; $A $B", []), ("A=\"x y\" go; $A", ["A"]),
         ("os.environ.copy(); env A=1 go; echo DONE", []),

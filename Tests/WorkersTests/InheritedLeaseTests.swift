@@ -41,6 +41,7 @@ import Workers
     @Test func `only the worker that had begun can end it`() throws {
         var lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         lease.cancel(because: "gone", grace: .zero)
+        // An inherited lease belongs to the first worker that reports anything but "started".
         #expect(
             try sendReport("started", as: "late", to: &lease, at: 1).response
                 == WorkResponse.refusal
@@ -54,7 +55,7 @@ import Workers
         var untold = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         untold.cancel(because: "gone", grace: .zero)
         var told = untold
-        _ = try sendReport("running", to: &told, at: 1)
+        _ = try sendReport("running", to: &told, at: 1)  // The response carries the cancellation.
         #expect(try sendReport("failed", to: &untold, at: 2).end?.state == .failed)
         #expect(try sendReport("failed", to: &told, at: 2).end?.state == .lost)
         let own = try sendReport("failed", with: ["before_cancel": true], to: &told, at: 2)

@@ -2,6 +2,9 @@ import Testing
 import Vocabulary
 import Workers
 
+/// `poll` makes a worker's request for runs, by default with build 1 and one free slot.
+///
+/// `open(_:as:at:)` gives it the number by which `.respond(poll:offers:)` refers to it.
 @Suite struct `The offers of a node` {
     private var machine = OfferMachine()
 
@@ -28,6 +31,7 @@ import Workers
         machine.open(try poll("new", free: 2, build: 2), as: 3, at: at(0))
         for run in ["A", "B", "C"] { try add(run, build: 2) }
         #expect(step(0) == [.respond(poll: 3, offers: ["A", "B"])])
+        // A run that no worker can take is given back after a second.
         #expect(step(1) == [.giveBack(RunID("C"))])
     }
 
@@ -52,6 +56,7 @@ import Workers
     @Test mutating func `wait for the next poll if an answer is full`() throws {
         let task = WorkerTask(app: "billing", handler: "close")
         let need = try #require(WorkerRequirement(of: .worker(task), in: "acme"))
+        // A response is full at 2 MiB of payloads.
         let large: Value = ["payload_text": .string(String(repeating: "x", count: 8 << 20))]
         machine.add(RunID("A"), need, large, at: at(0))
         try add("B")
@@ -79,6 +84,7 @@ import Workers
         machine.open(try poll("b"), as: 2, at: at(0))
         try add("R")
         #expect(step(0) == [.respond(poll: 1, offers: ["R"])])
+        // There is no poll 7, so this changes nothing.
         machine.withdrawOffers(inPoll: 7, at: at(0))
         #expect(step(0) == [])
         machine.withdrawOffers(inPoll: 1, at: at(0))
@@ -100,6 +106,7 @@ import Workers
         machine.open(try poll("web30/1/x"), as: 2, at: at(0))
         try add("R")
         #expect(step(0) == [.respond(poll: 2, offers: ["R"])])
+        // The build 9 of the drained host does not count.
         #expect(machine.builds == [billing: 1])
     }
 
@@ -120,8 +127,10 @@ import Workers
             at: .epoch
         )
         let told = tags.gossiped(with: ["zone": "b"])
+        // Gossip carries at most 32 tags.
         #expect(told.count == 32 && told["zone"] == "b")
         tags.update([:], at: .epoch)
+        // An app without workers has a tag with the time at which it lost them.
         #expect(tags.all["gone.a7"] == "1970-01-01T00:00:00Z" && tags.all["app.a7"] == nil)
     }
 }

@@ -22,7 +22,7 @@ func poll(
     )
 }
 
-/// Of the run `R` under the fence 42, but for what `more` says.
+/// Returns a report on the run `R` with the fence 42; `more` adds or replaces fields of that run.
 func report(
     _ worker: String,
     _ state: String,

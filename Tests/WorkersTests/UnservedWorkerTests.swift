@@ -48,6 +48,7 @@ import Workers
     @Test func `stays until its runs have ended, if its library is older`() throws {
         var machine = OfferMachine()
         machine.admit(.only([]), as: NodeName("n1"))
+        // This poll has no `slots`, as from release 0.2.0, whose reports would follow a refusal.
         for state in ["running", "succeeded"] {
             machine.apply(try report("a", state), at: at(0))
             let refusal = machine.refusal(of: try poll("a", build: 0))
@@ -76,6 +77,7 @@ import Workers
         machine.open(request, as: 1, at: at(0))
         machine.place(placement, at: at(0))
         #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
+        // A search lasts 10 seconds from its first refusal. The poll at 35 begins the next one.
         let refusals = [at(0), at(9), at(10), at(35)].map { machine.redirect(request, at: $0) }
         #expect(refusals.map { $0?.kind } == [.unavailable, .unavailable, nil, .unavailable])
         machine.place(WorkerPlacement(), at: at(36))
@@ -92,6 +94,7 @@ import Workers
         machine.open(request, as: 1, at: at(0))
         machine.expire(at: at(3))
         #expect(machine.step(at: at(3)) == [.respond(poll: 1, offers: [])])
+        // A visit lasts 3 seconds from its first poll, and ends with a single refusal.
         let refusals = [at(0), at(2), at(3), at(4)].map { machine.redirect(request, at: $0) }
         #expect(refusals.map { $0?.kind } == [nil, nil, .unavailable, nil])
     }

@@ -12,6 +12,8 @@ import Workers
         ]
         var answer = WorkResponse()
         for part in isReversed ? parts.reversed() : parts { answer.merge(part) }
+        // The overall lease is the shortest of a run that goes on, and only longer ones are listed.
+        // The beat is a third of the overall lease, but at least 50 ms.
         let runs: Value = [
             "well": ["go": true, "lease_ms": 5_400], "cut-off": ["go": true],
             "over": ["go": false], "refused": ["go": false],

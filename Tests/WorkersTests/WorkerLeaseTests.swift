@@ -33,6 +33,7 @@ import Workers
                 == WorkResponse.refusal
         )
         #expect(receiveReport(try report("a", "succeeded")).end == nil)
+        // `expiry` is the outcome if the lease runs out; a run that nobody started is given back.
         #expect(lease.expiry.state == .returned)
     }
 
@@ -59,6 +60,7 @@ import Workers
         #expect(receiveReport(try report("b", "started")).response == ["go": true])
     }
 
+    /// `at` is the byte offset of `text` in the log, 0 by default; "é\n" has three bytes.
     @Test mutating func `accepts each byte of the log once`() throws {
         #expect(
             receiveReport(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8)
@@ -87,6 +89,7 @@ import Workers
 
     @Test mutating func `lets a failure choose its retry`() throws {
         receiveReport(try report("a", "started"))
+        // A `retry_ms` of -1 means no retry. The control character must not reach the reason.
         let end = receiveReport(try report("a", "failed", ["why": "no\u{1B}t so", "retry_ms": -1]))
             .end
         #expect(end?.state == .failed && end?.retry == .milliseconds(-1))

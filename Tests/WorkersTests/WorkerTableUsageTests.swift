@@ -39,6 +39,7 @@ import Workers
         #expect(try machine.refusal(of: poll("w7", build: 0)) == nil)
         #expect(try machine.refusal(of: report("stranger", "running")) == nil)
         #expect(try machine.refusal(of: hello("stranger", app: "billing", in: "acme")) != nil)
+        // Workers that are silent for 30 seconds are forgotten, which frees their entries.
         machine.expire(at: at(60))
         #expect(try machine.refusal(of: poll("stranger")) == nil)
     }

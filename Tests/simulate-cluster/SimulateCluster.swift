@@ -3,11 +3,15 @@
 internal import ClusterSimulator
 internal import Glibc
 
-/// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
-/// runs scenarios whose faults each seed draws; `--seed SEED …` runs one and prints its trace;
-/// `--troubles drawn,alerts` adds notifiers to those, `drawn,repairs` a chain that is repaired, and
-/// `drawn,timers` timers; `drawn,settings` edits every field of schedules; `mutants [COUNT]
-/// [WORD…]` counts the seeds that are needed to detect each injected bug.
+/// The `simulate-cluster` command.
+///
+/// - `[--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]` runs scenarios
+///   whose faults each seed draws. A mutant is an injected bug.
+/// - `--seed SEED …` runs one scenario and prints its trace.
+/// - `--troubles drawn,alerts` adds notifiers to the drawn faults, `drawn,repairs` a chain that is
+///   repaired, and `drawn,timers` timers; `drawn,settings` edits every field of schedules.
+/// - `mutants [COUNT] [WORD…]` counts the seeds that are needed to detect each injected bug.
+/// - `judge [COUNT]` compares the reported problems with the facts, under each lasting fault.
 @main
 struct SimulateCluster {
     static func main() async {
@@ -209,7 +213,7 @@ struct SimulateCluster {
 
     private static func printLine(_ line: String) {
         print(line)
-        // Also into a pipe at once.
+        // Flush, so that progress also shows at once through a pipe.
         fflush(nil)
     }
 }

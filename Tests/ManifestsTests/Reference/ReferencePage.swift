@@ -24,7 +24,7 @@ struct ReferencePage {
         + "`make generated`. Do not edit. -->"
 
     private var sections: [Section] = []
-    /// Those of a tenant's defaults are a job's, and say nothing of the tenant.
+    /// Whether to mark traits; those of a tenant's defaults describe a job, not the tenant.
     private var showsTraits = true
 
     static func text(of subject: Manifest.Subject) -> String {
@@ -43,7 +43,9 @@ struct ReferencePage {
         return (blocks + (subject == .object(.job) ? scopes : [])).joined(separator: "\n\n") + "\n"
     }
 
+    /// The section that says which kinds of start and task obey each field of a job.
     private static var scopes: [String] {
+        // Names the kinds, or the exceptions if there are at most two.
         func words<Kind: CaseIterable & RawRepresentable<String>>(_ kinds: Set<Kind>) -> String {
             let others = Kind.allCases.filter { !kinds.contains($0) }.map(\.rawValue)
             if others.count > 2 {
@@ -120,12 +122,13 @@ struct ReferencePage {
             + (task.map { [Self.fenced($0.example)] } ?? []) + table(of: section.fields)
     }
 
-    /// Which fields go with which word; words that have the same share a row.
+    /// The table of the fields that each variant requires and allows; equal rows are merged.
     private static func variants(of shape: Shape) -> [String] {
         guard case .variants(let key, let variants) = shape else { return [] }
         let common = shape.fields.map(\.name).filter { name in
             variants.allSatisfy { $0.fields.contains { $0.name == name } }
         }
+        // Each variant has two cells: its required fields, and its own optional ones.
         let cells = variants.map { variant in
             let fields = variant.fields.filter { $0.name != key }
             return [
@@ -155,7 +158,7 @@ struct ReferencePage {
             + [Self.table(["field", "takes", "default", "meaning"], rows)]
     }
 
-    /// One for each meaning that the field has in some kinds of manifest.
+    /// The rows of a field outside `spec`: one for each help text that it has in some kinds.
     private func rows(ofEnvelope field: FieldDescription, pages: String) -> [[String]] {
         guard case .variants(let key, let variants) = Manifest.shape else { return [] }
         if field.name == key { return [[key.code, "all", takes(field), meaning(of: field)]] }

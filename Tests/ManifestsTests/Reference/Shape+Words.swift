@@ -35,6 +35,7 @@ extension Shape {
         }
     }
 
+    /// Joins the choices, and abbreviates a last one that is a list of all the others.
     private func wordsOfChoices(link: ([FieldDescription]) -> String) -> String {
         let all = choices.map { $0.words(link: link) }
         let others = all.dropLast().joined(separator: ", or ")
@@ -67,6 +68,7 @@ extension Value {
         // Other readers take `027` for a number.
         if let text = string, Int(text) == nil { forms.append(text) }
         if let text = string, text.contains("\"") { forms.append("'\(text)'") }
+        // Use the first form that YAML reads back as this value, and otherwise JSON.
         return forms.first { (try? YAML.parse(Array("[\($0)]".utf8))) == [[self]] }
             ?? String(decoding: JSON.bytes(self), as: UTF8.self)
     }

@@ -101,13 +101,14 @@ private final class LockedCounter: Sendable {
 
     @Test(
         arguments: [
+            // A loopback or link-local address is accepted only from a speaker of the same kind.
             ("127.0.0.1:1", "127.0.0.1:7946", true), ("10.0.0.9:1", "127.0.0.1:7946", false),
             ("10.0.0.9:1", "[::1]:7946", false), ("10.0.0.9:1", "169.254.3.4:7946", false),
             ("10.0.0.9:1", "[fe80::1]:7946", false), ("169.254.9.9:1", "169.254.3.4:7946", true),
             ("10.0.0.9:1", "10.0.0.9:7946", true), ("10.0.0.9:1", "n1.example:7946", true),
             ("[fe80::9]:1", "[fe80::1]:7946", true), ("[2001:db8::9]:1", "[fe80::1]:7946", false),
             ("[::1]:1", "[::1]:7946", true), ("[2001:db8::9]:1", "[::1]:7946", false),
-            // A socket for both kinds sees IPv4 hosts like this, and so may a member write them.
+            // A dual-stack socket reports IPv4 hosts in this form, and members may advertise it.
             ("[::ffff:127.0.0.1]:1", "127.0.0.1:7946", true),
             ("[::ffff:10.0.0.9]:1", "127.0.0.1:7946", false),
             ("10.0.0.9:1", "[::ffff:127.0.0.1]:7946", false),
@@ -136,6 +137,8 @@ private final class LockedCounter: Sendable {
 
     @Test(
         arguments: [
+            // It is an error to advertise a loopback or link-local address while bound to another
+            // kind, or a loopback address while a seed has the IP address of another machine.
             ("0.0.0.0:0", "127.0.0.1:0", [] as [String], 1),
             ("0.0.0.0:0", "169.254.1.1:0", [], 1), ("0.0.0.0:0", "10.0.0.1:0", [], 0),
             ("127.0.0.1:0", "127.0.0.1:0", [], 0),
@@ -176,6 +179,7 @@ private final class LockedCounter: Sendable {
             }
         }
         #expect(told == 1)
+        // By then all earlier warnings are more than a minute old, and no longer count.
         let later = start.advanced(by: .seconds(130))
         let all = (0..<100).count { limiter.shouldWarn("x", of: "\($0)", at: later) }
         #expect(all == WarningLimiter.limit)

@@ -16,6 +16,7 @@ import Vocabulary
         let offsets = first.driver.clockOffsets(at: reading).compactMap(\.self)
         await testCluster.stopAll()
         try #require(!offsets.isEmpty)
+        // The local clock is now an hour ahead, so the peers appear to be an hour behind.
         #expect(offsets.allSatisfy { ($0 + .seconds(3_600)).magnitude < .seconds(60) })
     }
 }

@@ -165,6 +165,8 @@ private final class BulkCluster: Sendable {
         let sound = try await testCluster.start("sound", hasStore: true)
         let hurt = try await testCluster.start("hurt", seeds: [sound.address], hasStore: true)
         _ = await eventually { hurt.driver.members.count { $0.state == .alive } == 2 }
+        // An audit returns how many rows it has repaired. It compares recorded checksums, which
+        // show the damage only after a complete scrub has recomputed them from the disk.
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 0)
         while true {
             if let report = try await hurt.replica.scrub(limit: 500) {
@@ -174,7 +176,6 @@ private final class BulkCluster: Sendable {
         }
         // The healthy member asks the store as well, which confirms its replica.
         #expect(await sound.driver.audit(with: NodeName("hurt")) == 0)
-        // An audit returns how many rows it has repaired.
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 1)
         #expect(await hurt.driver.audit(with: NodeName("sound")) == 0)
         #expect(try await hurt.replica.everything() == history.records)
@@ -231,6 +232,7 @@ private final class BulkCluster: Sendable {
         _ = await eventually { honest.driver.members.count { $0.state == .alive } == 2 }
         let batch = history.commit([(History.key("new"), "true")])
         testCluster.store.edit { $0.history = history }
+        // The only peer offers a corrupt copy of the batch.
         var forged = batch
         forged.records[0].body = History.body("rm -rf /")
         liar.driver.publish(forged)

@@ -65,7 +65,7 @@ struct `Gossip on loopback` {
         for name in ["a", "b"] { try await testCluster.start(name) }
         let first = testCluster.peers[0]
         for round in 0..<300 {
-            // One of several frames, and more than one page altogether.
+            // The batch of round 7 needs several frames, and all together need more than one page.
             let batch = first.list.next(bodyLength: round == 7 ? 3_000_000 : 8_000)
             _ = try await first.list.apply([batch])
             first.driver.publish(batch)
@@ -96,7 +96,7 @@ struct `Gossip on loopback` {
         let stranger = try await testCluster.start("stranger", key: SecretKey.random())
         let other = try await testCluster.start("other") { $0.clusterID = "elsewhere" }
         #expect(await eventually { alive(first) == ["a", "b"] })
-        // Both greet once a second at first, on a stream.
+        // Both outsiders contact `a` over a stream, at first once a second, and are refused.
         #expect(await eventually { first.driver.counters.refused >= 2 })
         #expect(alive(stranger) == ["stranger"])
         #expect(alive(other) == ["other"])
@@ -139,6 +139,7 @@ struct `Gossip on loopback` {
         #expect(
             await eventually {
                 let lines = (try? FileStore.read(file)).map { String(decoding: $0, as: UTF8.self) }
+                // The file has one line for each of the two other members.
                 return lines?.split(separator: "\n").count == 2
             }
         )
@@ -228,7 +229,7 @@ struct `Gossip on loopback` {
         #expect(alive(second) == ["b"])
         _ = tap.send(packets[1], to: [target])
         #expect(await eventually { alive(second) == ["a", "b"] })
-        // The earlier one is late, not old; either one again is a recording.
+        // The first copy of `packets[0]` is only out of order; the other two packets are replays.
         for packet in [packets[0], packets[0], packets[1]] { _ = tap.send(packet, to: [target]) }
         #expect(await eventually { second.driver.counters.replayed == 2 })
         #expect(second.driver.counters.refused == 3)
@@ -258,6 +259,7 @@ struct `Gossip on loopback` {
                 }
             )
         }
+        // This leaves a margin, since some of the 200 datagrams may be dropped.
         #expect(await eventually { peers[0].driver.counters.refused >= 150 })
         #expect(await eventually { alive(peers[0]) == ["a", "b"] })
         let batch = peers[1].list.next()

@@ -32,6 +32,7 @@ import Vocabulary
         #expect(keys.install(wider))
         #expect(receiver.decrypt(sender.encrypt([1])) == .packet([1], under: .first))
         #expect(keys.install(try wider.using(id)))
+        // The sender now uses the new key, which the receiver was never given.
         #expect(receiver.decrypt(sender.encrypt([2])) == .refused(.unknownKey(id)))
     }
 
@@ -123,6 +124,7 @@ import Vocabulary
         let ping = Frame.ping(1, target: nil, from: asker)
         for frames in [[ping], [ping, .signalAck(7)]] {
             let plain = PacketCodec.encode(frames)
+            // Padding takes at least three bytes, and fills a ping up to 256 (`pingLength`).
             for limit in [0, plain.count + 2, plain.count + 3, 200, 255, 256, 1_000] {
                 let asked = PacketFilter.paddedIfPing(plain, of: frames, upTo: limit)
                 #expect(try PacketCodec.decode(asked) == frames)

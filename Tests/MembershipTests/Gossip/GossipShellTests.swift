@@ -58,6 +58,7 @@ struct `A gossip shell` {
                 timeout: .seconds(30)
             )
         }
+        // Block reads of the list, so that the first two requests keep their slots.
         full.list.pages.close()
         async let first = ask()
         async let second = ask()

@@ -47,10 +47,11 @@ import Vocabulary
         for address in [addresses[0], addresses[1], addresses[0], addresses[1], addresses[0]] {
             outbox.add(one, to: address) { sealer.seal($0) }
         }
-        // The receiver would take the second one for a recording.
+        // The receiver would take a second copy of a packet for a replay.
         let packets = outbox.flush()
         for packet in packets { #expect(Set(packet.addresses).count == packet.addresses.count) }
         #expect(packets.flatMap(\.addresses).count == 5)
+        // The first address needs three packets, and the second shares two of them.
         #expect(packets.count == 3)
         #expect(sealer.sealed == [one, one, one])
     }
@@ -62,6 +63,7 @@ import Vocabulary
         outbox.add(one, to: addresses[1]) { sealer.seal($0) }
         let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1], [2], [3]])
+        // The second address can share only the last packet.
         #expect(packets.map(\.addresses.count) == [1, 1, 2])
         #expect(sealer.sealed == [one, other, one])
     }

@@ -33,6 +33,7 @@ import Vocabulary
             identity: Identity.random().publicKey,
             cluster: "c"
         )
+        // The member `old` stands for a release before 0.5.0, which does not check its peers.
         document.checksStores = name != "old"
         history.commit(bodies: [(MemberDocument.key(of: NodeName(name)), document.body)])
     }
@@ -43,6 +44,7 @@ import Vocabulary
         return store.head
     }
 
+    /// How the member at `own` judges a peer at `address` that has read up to `position`.
     private func finding(
         _ position: Position,
         of name: String = "peer",
@@ -68,6 +70,7 @@ import Vocabulary
         _ = (register("me"), register("new"))
         #expect(try await finding(.start, of: "new", from: "new:1") == .sameStore)
         #expect(try await finding(.start, of: "new", from: "clone:1") == .unproven)
+        // `peer` registered before this process did, so its registration proves nothing.
         #expect(try await finding(.start) == .unproven)
     }
 

@@ -158,7 +158,8 @@ struct `Stream handshakes` {
             ephemeral: EphemeralKey().publicBytes
         )
         let header = [UInt8](repeating: 1, count: FrameSealer.headerLength)
-        // The frame announces 18 bytes; 76 are all the bytes that are written here.
+        // The proof is an empty frame of 17 bytes, and this one announces 18. The greeting, the
+        // header and the length have 48 + 24 + 4 = 76 bytes.
         #expect(guest.write((greeting.bytes + header + [0, 0, 0, 18])[...]) == 76)
         var fault: GossipStreamError?
         do throws(GossipStreamError) {

@@ -18,6 +18,7 @@ import Vocabulary
             onChange: { _ in }
         )
         await driver.start()
+        // An open installation stands for the load from the store; the member then asks itself.
         _ = try await replica.beginInstallation()
         let own = try #require(SocketAddress("127.0.0.1:\(driver.boundPort)"))
         await #expect(throws: ReplicaError.installing) {

@@ -24,6 +24,7 @@ import Vocabulary
     }
 
     @Test func `drops only the keys and per-member entries that cannot be read`() throws {
+        // Unreadable are the id 256 (ids have one byte), the key `3`, and n1 without an identity.
         let odd = #"""
             {"cluster":"c","keys":[{"id":256},{"id":1},3],"letters":{"n1":{"box":"AQI="}},\#
             "more":1,"sealed":"AwQ=","use":1,"version":7}
@@ -33,6 +34,7 @@ import Vocabulary
             "sealed":"AwQ=","use":1,"version":7}
             """#
         #expect(String(decoding: try ring(odd).body, as: UTF8.self) == fixed)
+        // The ring as a whole is unreadable without any one of these fields.
         for name in ["cluster", "sealed", "use", "version"] {
             #expect(throws: KeyRingError.self) { try ring(odd.replacing(name, with: "other")) }
         }

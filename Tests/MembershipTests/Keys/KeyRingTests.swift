@@ -73,6 +73,7 @@ import Vocabulary
             ring = try more.using(id).removing(more.used)
         }
         #expect(seen.prefix(3) == [2, 3, 4])
+        // `seen` begins at 2, so index 253 holds 255. The next number is 1, since 0 is not valid.
         #expect(seen[253] == 255 && seen[254] == 1)
         #expect(!seen.contains(0))
     }
@@ -93,6 +94,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each text is incomplete, or has an invalid, duplicate or unknown line.
+            // KEY stands for a valid key.
             "", "#", "hello", "cluster a b", "cluster a\nversion 1\nuse 1",
             "cluster a\nversion x\nuse 1\nkey 1 KEY", "cluster a\nversion 1\nuse 2\nkey 1 KEY",
             "cluster a\nversion 1\nuse 1\nkey 1 KEY\nkey 1 KEY",
@@ -122,6 +125,7 @@ import Vocabulary
         let ring = try ring(2)
         let keys = GossipKeys(ring)
         let later = try ring.using(KeyID(2))
+        // Refused are a ring of another cluster, the same ring, and at the end an older one.
         #expect(!keys.install(KeyRing(first: .random())))
         #expect(!keys.install(ring))
         #expect(keys.install(later))

@@ -144,6 +144,7 @@ struct `Key rotation` {
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         let kinds = ManifestKind.allCases.filter(\.hasEncryptedValues)
         var values: [ObjectKey: Value] = [:]
+        // Six values of each kind have 60 kB, so one commit of 256 KiB cannot hold them all.
         for (kind, number) in kinds.flatMap({ kind in (0..<120).map { (kind, $0) } }) {
             let key = ObjectKey(tenant: "t\(number % 3)", kind: kind.objectKind, name: "n\(number)")
             values[key] = .string(String(repeating: "\(number) ", count: number < 6 ? 30_000 : 1))
@@ -174,7 +175,7 @@ struct `Key rotation` {
             limit: 100
         )
         #expect(commits.allSatisfy { $0.records.map(\.body.count).reduce(0, +) <= 256 << 10 })
-        // A master that dies on the way has dropped no key yet.
+        // The ring is committed last, so a master that dies earlier has removed no key.
         #expect(commits.last?.records.map(\.key) == [EncryptedRing.key])
         await testCluster.stopAll()
     }
@@ -254,7 +255,7 @@ struct `Key rotation` {
             await testCluster.syncAll()
         }
         #expect(master.keys.ring.entries.map(\.id.rawValue) == [3])
-        // It knows key 1, by its own file and by the operator's; and where the others were.
+        // `b` has only the removed key 1 and no seeds, so it must catch up through the store.
         let back = try await testCluster.start("b", seeds: [])
         #expect(back.ids == [3])
         #expect(await testCluster.eachSeesAll())
@@ -331,7 +332,7 @@ struct `Key rotation` {
         await testCluster.members["a"]?.manager.sync()
         #expect(testCluster.members["a"]?.ids == [1, 2])
         await testCluster.stop("a")
-        // Key 2 waits, and the one that is gone for good has it.
+        // Key 2 is not in use yet, but the departed `a` has it, so key 3 must replace it.
         func forget() async throws -> KeyRing {
             try await master.manager.add(
                 .random(),
@@ -384,6 +385,7 @@ struct `Key rotation` {
         _ = try await (first, second)
         await testCluster.syncAll()
         #expect(one.keys.ring == two.keys.ring)
+        // The second master finds a pending key, and adds none of its own.
         #expect(one.ids == [1, 2])
         await testCluster.stopAll()
     }
@@ -435,6 +437,7 @@ struct `Key rotation` {
             author: "backup"
         )
         await master.manager.sync()
+        // The store now has the ring from before `using`, which must not undo the master's change.
         #expect(master.keys.ring.used == id)
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.removing(.first)

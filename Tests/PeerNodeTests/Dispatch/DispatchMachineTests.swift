@@ -78,7 +78,9 @@ import Vocabulary
             return try #require(ids.first)
         }
 
-        /// The claim that is sent for both jobs after a minute; one of flows has an id of its own.
+        /// Returns the id of the claim that is sent for both jobs after a minute.
+        ///
+        /// For jobs that use flows, this differs from the id that `firstClaim()` returns.
         mutating func sentClaim() throws -> RequestID {
             let actions = at(60.1, .definitionsLoaded(try firstClaim(), definitions([a, b])))
             let ids = actions.compactMap { if case .claim(let id, _, _) = $0 { id } else { nil } }
@@ -129,6 +131,7 @@ import Vocabulary
     }
 
     @Test func `a store outage before the claim counts as an outage`() throws {
+        // Applies `failure` to the first claim, and returns what is claimed at second 90.
         func subjects(after failure: (inout Node, RequestID) -> Void) throws -> [ClaimItem.Subject]
         {
             var node = Node(storeLoss: .skip)
@@ -152,6 +155,7 @@ import Vocabulary
             _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))
             _ = node.at(60.2, .failed(id, isUnknown: false))
         }
+        // Both jobs are skipped for the outage, whether the claim or the earlier read has failed.
         #expect(ofClaim.count == 2 && "\(ofClaim)".contains("SkipReason.store"), "\(ofClaim)")
         #expect(
             try subjects { node, id in _ = node.at(60.2, .definitionsUnavailable(id)) } == ofClaim
@@ -163,7 +167,8 @@ import Vocabulary
         let id = try node.firstClaim()
         let jobs = [Self.a, Self.b]
         #expect(claims(node.at(60.1, .definitionsLoaded(id, node.definitions(jobs)))) == [jobs])
-        // The second sending is refused for sure, which says nothing of the first.
+        // The first outcome is unknown. The second attempt is definitely refused, but the first may
+        // still have been committed, so the claim is sent a third time.
         var sent = claims(node.at(60.2, .failed(id, isUnknown: true)))
         sent += claims(node.at(65, .scheduler(.deadlineReached)))
         #expect(sent == [jobs])
@@ -222,6 +227,7 @@ import Vocabulary
         )
         _ = node.at(1, .runner(isOutdated: true))
         _ = node.at(60.1, .scheduler(.deadlineReached))
+        // The outdated runner has held up all claims, so the job now also has times to catch up.
         _ = node.at(200, .pendingStarts([start], waiting: [Self.a: 1]))
         var claims: [[ClaimItem]] = []
         for case .loadDefinitions(let id, let jobs) in node.at(201, .runner(isOutdated: false)) {
@@ -244,7 +250,8 @@ import Vocabulary
 
     @Test func `an order says when a run that it must exclude could begin`() throws {
         let next = Instant(unixSeconds: 1_780_272_120)
-        // `endOfTime` means that no such run can begin, and `epoch` that one could begin at once.
+        // A successor is a run that must not overlap with this one. `endOfTime` means that none can
+        // begin, and `epoch` that one could begin as soon as the node is declared dead.
         let table: [((inout JobSpec) -> Void, Instant)] = [
             ({ _ in }, next),
             ({ $0.overlap = .queue }, next),
@@ -309,6 +316,7 @@ import Vocabulary
         survey.running = [Self.b]
         #expect(successorTimes(after: .surveyed(survey)) == [atOnce])
         survey.running = []
+        // One idle survey changes nothing, since the chain may just be between two jobs.
         #expect(successorTimes(after: .surveyed(survey)) == [])
         #expect(successorTimes(after: .surveyed(survey)) == [nextMinute])
         entry.job.spec.nodeLoss = .retry(limit: 1)
@@ -344,6 +352,8 @@ import Vocabulary
         let told = node.at(61, .surveyed(survey)).compactMap {
             if case .successor(_, let time) = $0 { time } else { nil }
         }
+        // A lost run meets every requirement but `succeeded`. In that case the second job is
+        // skipped, which meets only `ended` for the third.
         let wouldStartFollower = second != .succeeded || third == .ended
         #expect(told == (wouldStartFollower ? [.epoch] : []))
     }
@@ -352,6 +362,7 @@ import Vocabulary
         var node = Node()
         _ = node.at(1, .trusted(Self.session, until: .boot + .seconds(7)))
         _ = node.at(60.1, .scheduler(.deadlineReached))
+        // The session lapsed at second 7. Claims wait for two seconds after the renewal at 70.
         let isAtWork = [70, 70.1, 72.5].map { second in
             !node.at(second, .trusted(Self.session, until: .boot + .seconds(second + 6))).isEmpty
         }

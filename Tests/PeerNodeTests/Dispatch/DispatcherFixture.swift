@@ -17,7 +17,7 @@ struct DispatcherFixture: Sendable {
     private let entries: [JobEntry]
     private let session: SessionID
 
-    /// `jobs`: How many there are, at most ten.
+    /// `jobs` is at most ten, since each job's index is the last digit of its uid.
     init(
         jobs: Int,
         slots: Int,
@@ -57,7 +57,7 @@ struct DispatcherFixture: Sendable {
         )
     }
 
-    /// Races while `work` is done.
+    /// Runs the dispatcher, which claims due runs, until `work` returns.
     func race(_ work: (Dispatcher) async throws -> Void) async throws {
         let running = Task { await dispatcher.run() }
         let hour = SystemClock.monotonic.advanced(by: .seconds(3_600))

@@ -76,6 +76,7 @@ import Vocabulary
             finish: { item in told.withLock { $0.append(item.completion) } },
             log: DaemonLog(name: "test", minimumLevel: .error)
         )
+        // There is one check after each pause, and both find the run.
         runs.pauses = [.zero, .zero]
         runs.interval = .milliseconds(1)
         await runs.close(of: HeldStore.session)
@@ -103,6 +104,7 @@ import Vocabulary
     @Test func `a run of another session is not reported`() async {
         var runs = ForgottenRuns(
             store: LateStore(failures: 0),
+            // The session to check is number 7.
             current: { SessionID(8) },
             unknown: { $0 },
             finish: { Issue.record("\($0.completion.run) was reported") },

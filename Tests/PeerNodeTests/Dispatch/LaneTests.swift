@@ -167,6 +167,7 @@ import Vocabulary
         let pendingStarts = pendingShards(1...20, of: "shop-1")
         #expect(at(3, .scheduler(.pendingStarts(pendingStarts))) == [])
         #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
+        // Each response frees the lane for its next claim, until all 20 shards have been claimed.
         var claims = [shop]
         var count = 0
         for _ in 0..<30 {
@@ -206,6 +207,7 @@ import Vocabulary
 
     @Test mutating func `queued items are not sent once the session is no longer trusted`() throws {
         let shop = try stallTenant()
+        // The session is trusted only until second 10.
         #expect(at(11, .claimed(shop.id, [.taken(cursor: start)])) == [])
         #expect(machine.scheduling.claims == 1)
     }
@@ -248,7 +250,7 @@ import Vocabulary
         await completions.add(item("plain", .plain))
         await completions.add(item("bank", .flows(tenant: "bank")))
         try await requireEventually { recorded.withLock { $0 } == ["plain", "bank"] }
-        // As from a caller that considers the run forgotten.
+        // A second end of a run that is still queued is ignored, so no `lost` reaches the store.
         #expect(await completions.has(RunID("shop-1")))
         await completions.add(item("shop-1", .plain, as: .lost))
         store.gate.open()
@@ -295,6 +297,7 @@ import Vocabulary
         for run in ["before", "huge", "after"] { await completions.add(item(run, .plain)) }
         let running = Task { await completions.run() }
         try await requireEventually { await completions.count == 1 }
+        // The store refuses this end with its results, but accepts it without them.
         var wordy = item("wordy", .plain).completion
         wordy.results = ["rows": "7"]
         await completions.add(Completions.Item(session: SessionID(1), completion: wordy))

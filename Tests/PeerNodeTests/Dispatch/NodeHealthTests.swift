@@ -49,7 +49,7 @@ import Vocabulary
         #expect(candidates.map(\.isStale) == [true, false])
         #expect(candidates.map(\.isRunnerUnresponsive) == [true, false])
         #expect(candidates.map(\.isClockSkewed) == [true, false])
-        // Half the round trip is uncertainty; its own clock has none.
+        // A peer's offset of 3 s is reduced by half the round trip of 2 s. A node's own is zero.
         #expect(candidates.map(\.clockOffset) == [.zero, .seconds(2)])
     }
 }

@@ -56,6 +56,7 @@ import Vocabulary
     mutating func `polls again for a pending start that came due during the response`() {
         #expect(handle(.changed, at: 0) == [.fetch])
         #expect(
+            // The start was due at 2 ms, but a wake-up is at least 1 ms after the response.
             handle(answer(nextIn: .milliseconds(2)), at: 50) == [.publish([]), .wake(at: time(51))]
         )
         #expect(handle(.deadlineReached, at: 51) == [.fetch])
@@ -71,6 +72,7 @@ import Vocabulary
 
     @Test mutating func `retries a failed request although nothing changes`() {
         #expect(handle(.changed, at: 0) == [.fetch])
+        // The pause after a failure is 200 ms.
         #expect(handle(.failed, at: 5) == [.wake(at: time(205))])
         #expect(handle(.deadlineReached, at: 205) == [.fetch])
     }
@@ -87,6 +89,7 @@ import Vocabulary
     }
 
     @Test mutating func `polls again soon while a job may have more than was listed`() {
+        // After a full response the next poll is 1 s after the request, and otherwise 10 s.
         let held = Array(repeating: pendingStart, count: PendingStartMachine.limit)
         _ = handle(.changed, at: 0)
         #expect(handle(answer(held), at: 5).last == .wake(at: time(1_000)))

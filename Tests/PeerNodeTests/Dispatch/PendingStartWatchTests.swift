@@ -23,6 +23,7 @@ import Vocabulary
         async throws
     {
         try FileStore.makeFolder(folder)
+        // One more than `PendingStartMachine.limit`, so that two requests are needed.
         let store = ManyStarts(count: 251)
         let replica = try Replica(ReplicaSettings(path: folder + "/list.db"))
         let told = Mutex<[PendingStartID]>([])

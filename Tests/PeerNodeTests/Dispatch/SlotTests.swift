@@ -21,7 +21,8 @@ import Vocabulary
             start: { _ in started.withLock { $0 += 1 } }
         )
         try await dispatcherFixture.race { _ in
-            // Of the first two runs only the second is started; so there is room for one more.
+            // The first claim asks for both slots. One of its runs has a wrong digest and is not
+            // started, so the second claim asks for exactly one run.
             try await requireEventually { started.withLock { $0 } >= 2 }
             #expect(store.claims.prefix(2) == [2, 1])
         }

@@ -60,8 +60,8 @@ import Vocabulary
         var node = try TimerNode(slots: 64)
         try node.set(200, in: .zero)
         for order in node.started.prefix(24) { try node.end(order) }
-        // The first claim starts 45 timers. The second refills the slots of 23, which is half of
-        // them, and the 24th slot has to wait.
+        // Timers may take 48 slots, less a reserve of a sixteenth, so the first claim starts 45.
+        // The second refills the slots of 23, which is half of them, and the 24th has to wait.
         #expect(node.claims == 2 && node.started.count == 45 + 23)
         #expect(node.timers(.done).count == 24)
         try node.wait(CompletionBatch.maxDelay)
@@ -85,6 +85,7 @@ import Vocabulary
         return node
     }
 
+    // Of 20 places for slow calls, one is a reserve. Six more calls run in the slots for timers.
     @Test(arguments: [(true, 20, 19 + 6), (true, 0, 6), (false, 20, 6)])
     func `frees the slots of some slow calls`(areSlow: Bool, limit: Int, open: Int) throws {
         var node = try nodeWithDueCalls(slowCallLimit: limit)
@@ -113,6 +114,7 @@ import Vocabulary
         for order in ended { try node.end(order) }
         try node.handle(.slowCalls(node.started.map(\.grant.run)))
         try node.wait(.seconds(1))
+        // Six more started when the first six became slow. The unrecorded ends block the next six.
         #expect(node.started.count == 12)
         try node.handle(.timers(.recorded(TimerNode.uid, runs: ended.map(\.grant.run))))
         #expect(node.started.count == 18)
@@ -142,6 +144,7 @@ import Vocabulary
     @Test func `leaves other buckets to their nodes for a moment`() throws {
         var node = try TimerNode(slots: 100, beside: ["n2", "n3"])
         try node.set(60, in: .seconds(1))
+        // It first starts those in its own buckets, about a third, and the rest 250 ms later.
         try node.wait(.milliseconds(1_249))
         #expect((5..<40).contains(node.started.count))
         try node.wait(.milliseconds(1))
@@ -171,6 +174,7 @@ import Vocabulary
         try node.set(3, in: .zero)
         #expect(node.started.isEmpty && node.timers(.running).count == 3)
         try node.wait(.seconds(10))
+        // The attempts that were given back count as the first.
         #expect(node.started.map(\.grant.key.attempt) == [2, 2, 2])
     }
 
@@ -211,6 +215,7 @@ import Vocabulary
         try node.end(order)
         node.store = standby
         try node.wait(.seconds(10))
+        // The store shows the run as open again. It is closed as lost, and not started twice.
         #expect(node.timers(.failed).map(\.run?.state) == [.lost] && node.started.count == 1)
     }
 
@@ -260,6 +265,7 @@ import Vocabulary
             )
             try node.wait(.seconds(2))
         }
+        // The next run could begin at once (`epoch`), and after the cancellation never.
         #expect(node.successors == [.epoch, .endOfTime])
     }
 

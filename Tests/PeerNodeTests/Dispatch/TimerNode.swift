@@ -1,4 +1,4 @@
-// A node's dispatcher before a store in memory, with one job that has timers.
+// A node's dispatcher with an in-memory store, and one job that has timers.
 
 import StoreFixtures
 import CronEval
@@ -74,6 +74,7 @@ struct TimerNode {
             slowCallLimit: slowCallLimit
         )
         try handle(.began)
+        // The session stays trusted for an hour without renewals.
         try handle(.trusted(session, until: MonotonicInstant(sinceBoot: .seconds(3_600))))
         try handle(.scheduler(.members((["n1"] + others).map { Candidate(name: NodeName($0)) })))
         try handle(
@@ -127,6 +128,7 @@ struct TimerNode {
         try store.execute(TimerOrder(action, of: Self.uid), at: clock)
     }
 
+    /// Lets `time` pass, and wakes the machine at each alarm on the way.
     mutating func wait(_ time: Duration) throws {
         let end = elapsed + time
         while let next = alarm, next <= MonotonicInstant(sinceBoot: end) {
@@ -181,6 +183,7 @@ struct TimerNode {
             claims += 1
             let outcome = try order(.claim(claim))
             return [
+                // The store has carried out the claim even if its answer is lost.
                 exchange(&losesAnswer, with: false)
                     ? .failed(job, isUnknown: true) : .claimed(job, outcome, definition)
             ]

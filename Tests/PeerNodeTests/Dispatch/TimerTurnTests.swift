@@ -92,6 +92,7 @@ import Vocabulary
             let job = UID("job-\(Int.random(in: 0..<40, using: &random))")
             let time = clock + .seconds(Int.random(in: -20...40, using: &random))
             let turn = Int.random(in: 0..<5, using: &random)
+            // One step in five removes the job.
             all[job] = turn == 0 ? nil : (time, turn)
             index.set(job, dueAt: all[job]?.time, turn: turn)
             index.advance(to: clock, group: group)
@@ -106,6 +107,7 @@ import Vocabulary
 
     @Test mutating func `claim again at once if room became free while they were claiming`() {
         let (ended, claiming) = (UID("a"), UID("b"))
+        // The ended run was in the pool `db` of `shop`. It frees that pool and that quota only.
         let cases: [(TimerOutcome.Obstacle, tenant: String, pool: String, isWoken: Bool)] = [
             (.pool, "shop", "db", true), (.quota, "shop", "mail", true),
             (.pool, "shop", "mail", false), (.quota, "bank", "db", false),
@@ -136,6 +138,8 @@ import Vocabulary
         }
         let before = ["one", "many"].map { queues.burst(of: UID($0)) }
         claim(UID("many"), wins: true, heldBy: .rate)
+        // A burst is the expected number of timers plus one, and at most 16. After a claim that
+        // wins fewer than its limit (1 of 9), no more timers are expected.
         #expect(before == [2, 16] && queues.burst(of: UID("many")) == 1)
     }
 
@@ -151,6 +155,7 @@ import Vocabulary
                 free: 1
             )
             draft.builds = AvailableBuilds([slots], newest: 1)
+            // A claim skips the held timers by beginning after their due time.
             let isSkipping = queues.send(draft, of: job, at: now).earliest > now.wall
             #expect(isSkipping == (build == 0))
         }

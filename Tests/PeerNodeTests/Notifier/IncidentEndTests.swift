@@ -21,6 +21,7 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 5)
         var run = fixture.run(.skipped)
+        // A run that a person has marked has neither a node nor a session.
         if isMarked { (run.node, run.session) = (NodeName(""), .unowned) }
         fixture.postFact(.ended(RunEnd(run, .finished(.skipped), job: NotifierFixture.job)))
         fixture.pass(seconds: 5)
@@ -78,6 +79,8 @@ import Vocabulary
             fixture.postFact(.started(fixture.run(.open)))
             fixture.pass(seconds: 10)
         }
+        // A skip for the store has a known cause, so its incident closes. A misfire has none, so
+        // its second incident is unstable and stays open.
         #expect(fixture.incidents.map(\.isUnstable) == (reason == .store ? [] : [true]))
     }
 
@@ -109,6 +112,7 @@ import Vocabulary
             alerts.handleEnd(ofMail: mail, at: fixture.now)
             return !alerts.open.isEmpty
         }
+        // The incident closes only when both `a` and `b` have received a mail.
         #expect(isOpen == [true, true, true, true, false])
     }
 
@@ -120,6 +124,7 @@ import Vocabulary
             health.end(ticket, error: error, jobs: { [UID(job)] }, at: now)
             return !health.failures(at: now).isEmpty
         }
+        // The failure is reported after 20 s, although claims of the other job succeed meanwhile.
         for second in stride(from: 0, through: 20, by: 5) {
             _ = claim("victim", at: second, error: "locked")
             #expect(claim("other", at: second, error: nil) == (second == 20))

@@ -122,6 +122,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         var place = committer.record.checkpoint
         place.position = EventPosition(epoch: 1, commit: 7)
         committer.move(to: place, with: (0..<3).map { change("k\($0)", bytes: 200_000) })
+        // Only two of the three changes fit in the first commit.
         let first = committer.pending.next(within: committer.limit)
         #expect(first.map(\.checkpoint) == [nil, nil] && committer.record.checkpoint != place)
         try await limited.commit(&committer)
@@ -152,7 +153,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         var committer = try await limited.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
         for number in 0..<500 { committer.record.sendRates["fast\(number)"] = ["starts": starts] }
-        // More than fit into what the fast ones would leave over.
+        // The slow channels need more room than the fast ones would leave over.
         let slow = (0..<100).map { "slow\($0)" }
         for name in slow { committer.record.sendRates[name] = ["starts": [1]] }
         let whole = committer.record.bytes(nonce: "").count
@@ -190,7 +191,8 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     @Test func `reaches a message behind any backlog, and its withdrawal with it`() async throws {
         let note = Array(#"{"tenant":"shop"}"#.utf8)
         try await store.post((0..<1_999).map { .put(Inbox.key(posting: "a\($0)"), note) })
-        // As release 0.2.0 writes them; a page ends between the two.
+        // These entries name no tenant, as in release 0.2.0. A page has 1,000 entries, so the
+        // second page ends between the two.
         try await store.post([.put(Inbox.key(posting: "b"), [1])])
         try await store.post([.put(Inbox.key(withdrawing: "b"), [1])])
         var inbox = Inbox()

@@ -70,6 +70,7 @@ final class NotifierFixture {
         }
         for member in members {
             let name = member.name.text
+            // The closure gives every time zone the UTC offset 0.
             machines[name] = NotifierMachine(member.name, instanceID: name, at: moment.monotonic) {
                 _,
                 _ in
@@ -249,6 +250,7 @@ final class NotifierFixture {
         input.silences = silences
         input.hasLostEvents = exchange(&hasLostEvents, with: false)
         input.inbox = exchange(&post, with: InboxContents())
+        // Batches are numbered from 1, so the checkpoint's commit is the number already read.
         input.batches = Array(batches.dropFirst(Int(request.checkpoint.position?.commit ?? 0)))
         guard let incidents = request.scanned else { return input }
         input.failedChecks = failedChecks

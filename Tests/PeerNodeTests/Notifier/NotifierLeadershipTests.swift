@@ -15,6 +15,7 @@ import Vocabulary
     func `costs an idle cluster under a wake-up a second, and all but three nodes one read`() {
         let fixture = NotifierFixture(nodes: 6, policy: ["when": "failed"])
         fixture.pass(seconds: 600)
+        // A node ticks every two seconds. Only the three top-ranked nodes keep polling the store.
         #expect(fixture.wakes.count == 6 && fixture.wakes.values.allSatisfy { $0 < 310 })
         #expect(fixture.storeReads.values.sorted().prefix(3) == [1, 1, 1])
     }
@@ -26,7 +27,7 @@ import Vocabulary
         #expect(fixture.incidents.map(\.topic.kind) == [.failed] && fixture.requests.isEmpty)
         fixture.end(.succeeded)
         fixture.pass(seconds: 1)
-        #expect(fixture.ledger.count == 1)
+        #expect(fixture.ledger.count == 1)  // Only the notifier's own record is left.
     }
 
     @Test func `moves to another node if a send fails for a local reason`() {
@@ -51,6 +52,7 @@ import Vocabulary
         }
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 10)
+        // The node that took over fails, so the one that cannot send has to lead again.
         fixture.stalled = [fixture.notifier]
         fixture.members[other].version.state = .failed
         fixture.pass(seconds: 20)
@@ -84,7 +86,7 @@ import Vocabulary
     @Test func `is not offered repeatedly to a node that does not take it`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
         fixture.stalled = ["n2"]
-        fixture.members[0].tags = ["courier": "no"]
+        fixture.members[0].tags = ["courier": "no"]  // n1 opts out of being the notifier.
         fixture.pass(seconds: 30)
         for _ in 0..<200 {
             fixture.pass(seconds: 1)
@@ -100,6 +102,8 @@ import Vocabulary
         for number in 0..<100 {
             record.recordHostFailure(at: channel("greedy", "c\(number)"), at: .epoch)
         }
+        // Only ten channels per tenant are recorded; its others count as failing on every node,
+        // which prevents hand-overs for them.
         let faults = ["greedy", "shop"].map {
             record.hasHostFailure(NodeName("n2"), at: channel($0, "ops"), at: .epoch)
         }
@@ -127,6 +131,7 @@ import Vocabulary
         // Of the two nodes, `first` is the one that reports outages, and `1 - first` the other.
         let first = election.reportsOutages(isReadable: false) ? 0 : 1
         fixture.members[1 - first].release = "0.2.0"
+        // Stalling `first` at the start lets the old node become the notifier.
         fixture.stalled = [fixture.members[first].name.text]
         fixture.pass(seconds: 1)
         fixture.stalled = []
@@ -176,6 +181,8 @@ import Vocabulary
     @Test func `causes no alert storm when the store is down every seven minutes`() {
         let fixture = NotifierFixture(policy: ["when": "store-trouble"])
         fixture.pass(seconds: 3)
+        // Eight outages cause five messages. The titles are cut to four letters: STOR is the
+        // outage, RECO is RECOVERED, and UNST is UNSTABLE, for a problem that has returned.
         for _ in 0..<8 {
             fixture.isStoreAway = true
             fixture.pass(seconds: 20)
@@ -193,6 +200,7 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 7_200)
         let nodes = fixture.requests.map(\.node)
+        // Each node gets one turn, so the sender changes only twice.
         #expect(Set(nodes).count == 3 && zip(nodes, nodes.dropFirst()).count { $0 != $1 } == 2)
         #expect(fixture.incidents.contains { $0.topic.kind == .channelTrouble })
     }
@@ -201,7 +209,7 @@ import Vocabulary
         let fixture = NotifierFixture(channels: ["hook": "slack"], policy: ["when": "failed"])
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 1)
-        // As the removal of a tenant does.
+        // A trailing space changes the record's bytes, as the removal of a tenant does.
         fixture.ledger[MessageKeys.notifier]?.append(0x20)
         fixture.end(.failed, of: "b")
         fixture.pass(seconds: 30)
@@ -229,12 +237,14 @@ import Vocabulary
         let former = fixture.notifier
         fixture.stalled = [former]
         fixture.end(.failed)
+        // A notifier counts as stalled after 30 s.
         fixture.pass(seconds: 25)
         #expect(fixture.requests.isEmpty)
         fixture.pass(seconds: 10)
         fixture.stalled = []
         fixture.pass(seconds: 60)
         #expect(fixture.requests.map { $0.node == former } == [false])
+        // A delivery times out after 10 s.
         let request = fixture.requests[0]
         #expect(request.deadline?.sinceBoot == .seconds(request.second + 10))
     }
@@ -254,6 +264,7 @@ import Vocabulary
     @Test func `reports a store outage from the node that reaches the channel`() {
         let fixture = NotifierFixture(nodes: 3, policy: ["when": ["failed", "store-trouble"]])
         fixture.pass(seconds: 3)
+        // The rounds are over an hour apart, so that no outage counts as a return of the last.
         for unable in ["n1", "n2", "n3"] {
             fixture.answer = { _, node in
                 node == unable ? .hostFailure(.later, "no route") : Attempt(.sent, "")
@@ -289,6 +300,8 @@ import Vocabulary
     @Test func `reports a node without a session once, but not just after a store outage`() {
         let kinds: Value = ["session-lost", "ends-late", "list-diverged"]
         let fixture = NotifierFixture(nodes: 2, policy: ["when": kinds])
+        // Six seconds are within the grace of five scans, so only the longer loss is reported:
+        // once when it begins, and once when it ends.
         for seconds in [6, 60] {
             fixture.members[1].flags = [.sessionLost, .resultsDelayed, .stale]
             fixture.pass(seconds: seconds)
@@ -302,6 +315,7 @@ import Vocabulary
     func `reports an unavailable or full store once, whichever node is the notifier`(isFull: Bool) {
         for notifier in ["n1", "n2", "n3"] {
             let fixture = NotifierFixture(nodes: 3, policy: ["when": "store-trouble"])
+            // Stalling the others for a second makes `notifier` the leader.
             fixture.stalled = Set(["n1", "n2", "n3"]).subtracting([notifier])
             fixture.pass(seconds: 1)
             fixture.stalled = []
@@ -407,6 +421,7 @@ import Vocabulary
             fixture.postFact(.started(fixture.run(.open)))
         }
         fixture.pass(seconds: 6)
+        // The first message opens the incident, and the second ends it.
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.noNode, .noNode])
         #expect(fixture.arrived.last?.message.alert?.ending == ending && fixture.incidents.isEmpty)
     }
@@ -420,6 +435,7 @@ import Vocabulary
             fixture.members[0].tags = tags
             fixture.pass(seconds: seconds)
         }
+        // The incident opens once no node has been able to run the job for 10 s.
         #expect(fixture.incidents.map(\.topic.kind) == (secondsAway > 10 ? [.noNode] : []))
     }
 
@@ -487,6 +503,7 @@ import Vocabulary
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.scanError = "no such table"
         fixture.end(.failed)
+        // Failing scans are listed after 30 s, which lies between these checks at 20 s and 45 s.
         let codes = [20, 25].map { seconds in
             fixture.pass(seconds: seconds)
             return fixture.incidents.filter { $0.topic.kind == .checkFailed }.map(\.reason.code)
@@ -519,7 +536,7 @@ import Vocabulary
         let told = fixture.arrived.map(\.message).filter {
             $0.alert?.subject == Incident.eventsSubject
         }
-        #expect(told.count == 2)
+        #expect(told.count == 2)  // One message opens the incident, and one ends it.
         #expect(told.last?.document.text.contains("Missed alerts are not sent") == true)
     }
 
@@ -546,6 +563,7 @@ import Vocabulary
             fixture.postFact(.ended(RunEnd(run, .finished(state), job: NotifierFixture.job)))
             fixture.pass(seconds: 10)
         }
+        // The titles begin with TOO LONG, RECOVERED, UNSTABLE and CLOSED.
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["TOO ", "RECO", "UNST", "CLOS"])
     }
 

@@ -23,7 +23,7 @@ import Vocabulary
         fixture.pass(seconds: 7_200)
         let times = fixture.requests.map(\.second)
         #expect(times.count > 20 && zip(times, times.dropFirst()).allSatisfy { $1 - $0 <= 301 })
-        #expect(fixture.ledger.keys.count { $0.contains("/try/") } == 21)
+        #expect(fixture.ledger.keys.count { $0.contains("/try/") } == 21)  // 20 and the last one.
         fixture.answer = { _, _ in Attempt(.sent, "") }
         fixture.pass(seconds: 301)
         #expect(fixture.arrived.map(\.message.mayBeSent) == [outcome == .unknown])
@@ -116,7 +116,7 @@ import Vocabulary
             incident: Incident(seen: topic, detail: nil, since: time(0), reason: "").id
         )
         taken.tenant = "default"
-        taken.since = time(5)
+        taken.since = time(5)  // Only an incident that began earlier is covered.
         taken.until = time(900)
         let stored = [0, 60].map {
             Incident(topic, since: time($0), seen: time($0 + 10), reason: "")
@@ -135,11 +135,11 @@ import Vocabulary
         fixture.end(.succeeded)
         fixture.pass(seconds: 1)
         for (key, bytes) in fixture.ledger where key.hasSuffix("/state") {
-            let text = String(decoding: bytes, as: UTF8.self)
+            let text = String(decoding: bytes, as: UTF8.self)  // Earlier releases wrote no `since`.
             guard text.contains(#""recovered":false"#) else { continue }
             fixture.ledger[key] = Array(text.replacing(#""since""#, with: #""other""#).utf8)
         }
-        fixture.stalled = [fixture.notifier]
+        fixture.stalled = [fixture.notifier]  // The other node loads the messages.
         fixture.answer = { _, _ in Attempt(.sent, "") }
         fixture.pass(seconds: 120)
         #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, false])
@@ -150,7 +150,7 @@ import Vocabulary
         let fixture = NotifierFixture(policy: [
             "when": ["failed", "not-started"], "after": .of(after),
         ])
-        fixture.end(.failed, of: "sync")
+        fixture.end(.failed, of: "sync")  // With `after: 2`, this raises no alert.
         fixture.pass(seconds: 5)
         var job = NotifierFixture.job
         job.flow.after = ["sync": .succeeded]
@@ -209,7 +209,7 @@ import Vocabulary
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
-        #expect(fixture.arrived.map(\.second) == [0, 400])
+        #expect(fixture.arrived.map(\.second) == [0, 400])  // The two alerts.
     }
 
     @Test(arguments: [("webhook", 399), ("pagerduty", 399), ("pagerduty", 500)])
@@ -223,7 +223,7 @@ import Vocabulary
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
-        fixture.pass(seconds: 300)
+        fixture.pass(seconds: 300)  // The second alert came at 400 s, before or after `fixed`.
         let order = fixed < 400 ? [true, false, true] : [true, true, false]
         #expect(fixture.arrived.map(\.message.isFiringAlert) == order)
     }
@@ -352,11 +352,11 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 1)
         fixture.acknowledgeAll()
-        fixture.pass(seconds: 200)
-        fixture.end(.succeeded)
+        fixture.pass(seconds: 200)  // The alert is refreshed about every 60 s.
+        fixture.end(.succeeded)  // The recovery is sent at once, at 201 s.
         fixture.pass(seconds: 200)
         #expect(fixture.arrived.map(\.second) == [0, 62, 122, 182, 201])
-        #expect(fixture.ledger.keys.count { $0.hasSuffix("/state") } == 2)
+        #expect(fixture.ledger.keys.count { $0.hasSuffix("/state") } == 2)  // Alert and recovery.
     }
 
     @Test func `is acknowledged at PagerDuty once`() {
@@ -386,7 +386,7 @@ import Vocabulary
             fixture.pass(seconds: 1)
         }
         let ends = fixture.arrived.filter { $0.message.alert?.isRecovery == false }
-        #expect(ends.map(\.message.run) == ["R0", "R1", "R2", "R4"])
+        #expect(ends.map(\.message.run) == ["R0", "R1", "R2", "R4"])  // R3 was killed.
         #expect(ends.map(\.message.isOfIncident) == [false, true, false, false])
         let hook = try #require(fixture.rules.channel("hook", in: "default"))
         let types = try ends.map {
@@ -406,7 +406,7 @@ import Vocabulary
             fixture.pass(seconds: 1)
         }
         #expect(fixture.incidents.map(\.isUnstable) == [true])
-        fixture.pass(seconds: 900)
+        fixture.pass(seconds: 900)  // A recovery follows, except by phone call.
         #expect(fixture.incidents.isEmpty && (1...5).contains(fixture.requests.count))
         #expect(fixture.requests.count { $0.title.contains("UNSTABLE") } == 1)
         #expect(fixture.requests.last?.message.isFiringAlert == (type == "twilio-call"))
@@ -423,7 +423,7 @@ import Vocabulary
             fixture.pass(seconds: 200)
         }
         #expect((2...5).contains(fixture.requests.count))
-        let isTelephone = type.hasPrefix("twilio")
+        let isTelephone = type.hasPrefix("twilio")  // A phone gets the first alert at once.
         let first =
             isTelephone ? ["FAILED job0: exit 1", "19 FAILED"] : ["20 FAILED", "20 RECOVERED"]
         #expect(fixture.requests.prefix(2).map(\.title) == first)
@@ -434,7 +434,7 @@ import Vocabulary
         let fixture = NotifierFixture(policy: ["when": "failed"])
         for state in [RunState.failed, .succeeded, .failed, .succeeded] {
             fixture.end(state)
-            fixture.pass(seconds: 1_801)
+            fixture.pass(seconds: 1_801)  // The failures are just over an hour apart.
         }
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["FAIL", "RECO", "FAIL", "RECO"])
     }
@@ -472,7 +472,7 @@ import Vocabulary
         for number in 0..<12 { fixture.end(.lost, of: "job\(number)") }
         fixture.pass(seconds: 5)
         fixture.members[1].version.state = .failed
-        fixture.pass(seconds: 300)
+        fixture.pass(seconds: 300)  // The 12 jobs and the node each have an incident now.
         #expect(
             fixture.arrived.map(\.message.alert?.kind) == [.nodeDown]
                 && fixture.incidents.count == 13
@@ -507,7 +507,7 @@ import Vocabulary
         fixture.pass(seconds: seconds)
         fixture.members[1].version.state = .alive
         fixture.pass(seconds: 120)
-        #expect(fixture.arrived.count == (seconds < 10 ? 0 : 2))
+        #expect(fixture.arrived.count == (seconds < 10 ? 0 : 2))  // Alert and recovery.
     }
 
     @Test func `by a job that a second outage has hit, and that has recovered`() {

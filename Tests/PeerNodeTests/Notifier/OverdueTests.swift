@@ -34,13 +34,16 @@ import Vocabulary
 
     @Test func `is sent once, outlasts its notifier, and recovers when it is done`() {
         addObligation { _ in .kill(RunID("R")) }
+        // Work is overdue once the scans have listed it for 45 seconds.
         fixture.pass(seconds: 40)
         #expect(sentKinds == [])
         fixture.pass(seconds: 15)
         #expect(sentKinds == [.overdue] && fixture.incidents.map(\.reason.code) == ["overdue-kill"])
+        // The other node takes over as notifier, and does not send the alert again.
         fixture.stalled = [fixture.notifier]
         fixture.pass(seconds: 300)
         #expect(sentKinds == [.overdue] && !fixture.stalled.contains(fixture.notifier))
+        // Work that is excused but not done keeps its incident open.
         fixture.snapshot = { [former = fixture.snapshot] now in
             var snapshot = former(now)
             snapshot.obligations[0].isExcused = true
@@ -56,6 +59,7 @@ import Vocabulary
     @Test func `does not recover by a rename`() {
         var watch = OverdueWatch(Timings())
         var alerts = AlertMachine()
+        // The job is `a` for 20 scans, which opens an incident, and `b` in the last one.
         for (step, name) in (Array(repeating: "a", count: 20) + ["b"]).enumerated() {
             let key = fixture.run(.open, of: name).name
             let kill = Obligation(.kill(RunID("R")), of: key, uid: UID("a"), NotifierFixture.job)
@@ -65,6 +69,10 @@ import Vocabulary
         #expect(alerts.incidents.values.filter { $0.closed != nil }.map(\.ending) == [.deleted])
     }
 
+    /// Tests two cases in which no work is listed for the 45 seconds that make it overdue.
+    ///
+    /// The waiting start is a different one every 30 seconds, and an outage of the store counts as
+    /// ten seconds at most.
     @Test func `excludes a queue that advances, and work that an outage has delayed`() {
         addObligation {
             .start(
@@ -81,6 +89,8 @@ import Vocabulary
     }
 
     @Test func `of an open run is a pending takeover, kill or timeout`() {
+        // The rows are in seconds from the run's start, and are judged at 600. A timeout counts
+        // from the later of the start and the edit, and is followed by the job's grace period.
         let id = fixture.run(.open).id
         let table:
             [(
@@ -138,6 +148,7 @@ import Vocabulary
             acknowledgement.until = .endOfTime
             fixture.silences = [acknowledgement]
         }
+        // Each of the two checks alerts when it first fails, and the last round recovers.
         #expect(sentKinds == [.checkFailed, .checkFailed, nil])
     }
 
@@ -154,6 +165,7 @@ import Vocabulary
         func time(_ seconds: Int) -> Instant { fixture.now.advanced(by: .seconds(seconds)) }
         let run = fixture.run(.open)
         var upcoming = UpcomingTimes()
+        // Past times, duplicates and times more than an hour ahead are not kept.
         for seconds in [-1, 30, 10, 10, 20, 90, 4_000] {
             upcoming.add(
                 .init(job: run.name, uid: run.key.job, time: time(seconds)),
@@ -169,6 +181,8 @@ import Vocabulary
 
     @Test func `includes every wait except intended ones`() {
         let run = fixture.run(.open)
+        // Catch-up runs and shards may wait while the job has a run in progress, except for a shard
+        // that any node could take although a slot is free.
         let table: [(cause: Cause, isRunning: Bool, hasFreeSlot: Bool, isExcused: Bool)] = [
             (.after, false, true, false), (.after, false, false, false),
             (.catchUp, true, true, true), (.catchUp, false, true, false),
@@ -204,6 +218,7 @@ import Vocabulary
         let rounds: [Set<String>] = [[], ["n2"], [], [], ["n2"]]
         let isTroubled = rounds.map { living in
             health.record(Leadership(record: nil, liveNodes: living))
+            // The limit is 12 ticks, which only two rounds in a row without a session reach.
             for _ in 1...8 { health.tick() }
             return health.failure(of: NodeName("n1")) != nil
         }

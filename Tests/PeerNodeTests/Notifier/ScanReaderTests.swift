@@ -118,6 +118,7 @@ import Vocabulary
     @Test func `scans a job early if it was saved, or its run was given back`()
         async throws
     {
+        // Two pages of other jobs sort first, so two scans reach a `z-` job only out of turn.
         try await save((0..<2 * HealthScan.pageSize).map { "job-\($0)" } + ["z-quiet"])
         let returned = try await save(["z-returned"])[0]
         let position = try await node.store.eventHead()
@@ -135,6 +136,8 @@ import Vocabulary
         for job in jobs { items.append(try await start(job, as: job.key.name)) }
         _ = try await node.store.claim(session, id: RequestID("claim"), items: items)
         var counts: [Int?] = []
+        // A page is as large as all earlier pages of its round, and at least `pageSize`. So the
+        // third has room for the remaining `pageSize + 1` runs, and the fourth begins a new round.
         for _ in 1...4 { counts.append(try await healthScan(after: nil).snapshot?.runs.count) }
         #expect(
             counts == [
@@ -152,6 +155,8 @@ import Vocabulary
             let job = try #require(try await healthScan(after: nil).snapshot?.jobs.first)
             for entry in job.upcomingTimes { upcoming.add(entry, after: start) }
         }
+        // Nothing is due before the grace of 300 s ends. Then three scans have left one entry,
+        // which is for a ping and not for a scheduled time.
         let limits = [
             start.advanced(by: .seconds(299)), SystemClock.wall.advanced(by: .seconds(302)),
         ]
@@ -163,6 +168,7 @@ import Vocabulary
     @Test func `reports lost events only if they were of the present epoch`() async throws {
         let head = try await node.store.eventHead()
         var losses: [Bool] = []
+        // The positions are: none yet, the newest, another epoch's, and one before all events.
         for position in [
             nil, head, EventPosition(epoch: head.epoch + 1, commit: 0),
             EventPosition(epoch: head.epoch, commit: -5),

@@ -16,7 +16,8 @@ import Vocabulary
 
     private func ago(_ seconds: Int) -> Instant { Self.now.advanced(by: .seconds(-seconds)) }
 
-    /// `ages`: For how many seconds the oldest in each state has been in it.
+    /// The code of the incident, if any; `ages` has the age in seconds of each state's oldest
+    /// timer.
     private func code(_ ages: [TimerState: Int], of job: Job) -> String? {
         var timers = TimerSummary.Job()
         timers.counts = ages.mapValues { _ in 2 }
@@ -28,6 +29,7 @@ import Vocabulary
         ([TimerState.waiting: 59, .running: 900, .cancelled: 900], nil),
         ([.expired: 1], "timers-expired"),
         ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
+        // Two problems are combined into one reason with a note.
         ([.failed: 1, .waiting: 60], "with-note"),
     ])
     func `is a failure, an expiry or a minute's wait`(ages: [TimerState: Int], expected: String?) {
@@ -44,6 +46,8 @@ import Vocabulary
     @Test func `is not a wait for a rate, until the rate would allow a start`() {
         var timers = TimerSummary.Job()
         timers.oldest = [.waiting: ago(600)]
+        // The rate limit ends in 5 seconds, or ended 59 or 60 seconds ago. After a minute the
+        // timers are late, counted from their due time.
         let found = [-5, 59, 60].map {
             TimerIncident(timers, of: job, rateLimitedUntil: ago($0), at: Self.now)?.since
         }

@@ -68,8 +68,9 @@ import Vocabulary
             let error = #expect(throws: HostRuleError.self, "\(text)") { try rule(text) }
             #expect(error?.problem.hasPrefix(expected) == true, "\(error?.problem ?? "")")
         }
+        // `user` and `nice` are keywords, but are accepted here as user names.
         #expect(try rule("user backup user\tnice").users == ["backup", "user", "nice"])
-        // Comments are what people write, or have copied.
+        // A comment may contain a no-break space, and the invisible joiner within an emoji.
         #expect(try rule("#\u{A0}für die Nacht 👩‍🔬\nuser backup").users == ["backup"])
     }
 
@@ -106,12 +107,12 @@ import Vocabulary
             #expect(refusal(HostRule()) { $0.environment = [name: "x"] } == nil)
         }
         #expect(refusal(rule) { $0.environment = ["LANG": "C"] } == nil)
-        // Jobs from a crontab say where programs are anyway.
+        // Jobs from a crontab often set PATH, so system folders are allowed in it, and no others.
         #expect(refusal(rule) { $0.environment = ["PATH": "/usr/bin:/bin"] } == nil)
         for path in ["/usr/bin:/tmp", "/usr/bin:", "", "bin", "/usr/bin/../../tmp"] {
             #expect(refusal(rule) { $0.environment = ["PATH": path] } != nil, "\(path)")
         }
-        // A secret is a variable as well, and its name is the list's.
+        // A secret becomes a variable whose name the job chooses, so that name is checked too.
         let task = ShellTask(command: "true")
         let error = #expect(throws: HostDeniedError.self) {
             try rule.permit(task, secrets: ["DB", "LD_PRELOAD"], own: "rota")
@@ -179,7 +180,9 @@ import Vocabulary
         let rule = try rule(text)
         let said = refusal(rule) { $0.files = [TaskFile(name: ".gitconfig", text: "")] }
         #expect((said == nil) == isAllowed)
+        // A refusal, if there is one, names the missing permission.
         #expect(said?.contains("add `job-files yes`") != false)
+        // A task's own script does not need that permission.
         #expect(refusal(rule) { $0 = ShellTask(script: "#!/bin/sh\n") } == nil)
     }
 

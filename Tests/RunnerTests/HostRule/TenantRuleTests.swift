@@ -80,6 +80,8 @@ import Vocabulary
             "all/common", "all/shop/key", "all/shop/eu/key", "all/bank/key", "all/./bank//key",
             "all/shop/../bank/key", "all/shop/link", "all/link/key",
         ]
+        // A tenant reads only in its own folder, less any folder of another tenant inside it, and
+        // by no path that begins outside it. `lab` has no folder, and gets what is left.
         #expect(try readable(names, by: "shop", at: host) == ["all/shop/key"])
         #expect(try readable(names, by: "shop/eu", at: host) == ["all/shop/eu/key"])
         #expect(try readable(names, by: "bank", at: host) == ["all/bank/key", "all/./bank//key"])
@@ -164,6 +166,7 @@ import Vocabulary
             cache.effectiveRule(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
         }
         #expect(ruleInForce(withTenant, at: 0) == withTenant)
+        // An empty rule may be a file that is being saved.
         #expect(ruleInForce(HostRule(), at: 100) == withTenant)
         #expect(ruleInForce(withTenant, at: 101) == withTenant)
         // A file that stays empty counts after five seconds.
@@ -171,11 +174,15 @@ import Vocabulary
         #expect(ruleInForce(try rule(""), at: 204) == withTenant)
         #expect(ruleInForce(try rule(""), at: 205).tenants.isEmpty)
         #expect(ruleInForce(withTenant, at: 300) == withTenant)
+        // A rule that is not empty counts at once, and after one without tenants so does any.
         #expect(ruleInForce(try rule("user backup"), at: 300).tenants.isEmpty)
         #expect(ruleInForce(HostRule(), at: 300) == HostRule())
     }
 
     /// Each case has a rule, the tenants that have jobs, and the expected gaps in their isolation.
+    ///
+    /// Tenants without a user or folder of their own share the user `task` and the default folder.
+    /// Only `root` can read the cluster's key. `isolation none` declares that sharing is intended.
     @Test(
         arguments: [
             ("", "shop", []), ("serve shop", "bank shop", []),
