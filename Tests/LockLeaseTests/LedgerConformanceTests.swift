@@ -39,6 +39,15 @@ import Vocabulary
         #expect(try await fixture.other.ledger(under: "") == [LedgerEntry(key: "b", value: [2])])
     }
 
+    @Test(arguments: BackEnd.allCases)
+    func `removes a single key that has expired`(_ backEnd: BackEnd) async throws {
+        let fixture = try StoreFixture(backEnd)
+        let expiries = [9, 10].map { LedgerWrite.expire("a", at: StoreFixture.at($0)) }
+        try await fixture.store.post([.put("a", [1]), .put("b", [2])] + expiries)
+        try await fixture.store.pruneLedger(at: StoreFixture.at(11))
+        #expect(try await fixture.other.ledger(under: "").map(\.key) == ["b"])
+    }
+
     /// The second round of the loop repeats each call, which changes nothing.
     ///
     /// The log is newest first, and has neither the refused call nor the repeated ones.

@@ -76,10 +76,12 @@ extension LeaseStore {
         var due = LedgerRange(under: LedgerWrite.expiries)
         due.before = LedgerWrite.expiries + now.unixMilliseconds.ledgerKey
         let expired = try await ledger(in: due, limit: LedgerRange.pageSize)
-        for entry in expired {
-            try await clear(LedgerRange(under: String(decoding: entry.value, as: UTF8.self)))
-        }
-        if !expired.isEmpty { try await post(expired.map { .remove($0.key) }) }
+        guard !expired.isEmpty else { return }
+        let prefixes = expired.map { String(decoding: $0.value, as: UTF8.self) }.withoutDuplicates
+        for prefix in prefixes { try await clear(LedgerRange(under: prefix)) }
+        // Such a range leaves out the key that is the prefix itself.
+        try await post(prefixes.map { .remove($0) })
+        try await post(expired.map { .remove($0.key) })
         if expired.count == LedgerRange.pageSize, !Task.isCancelled {
             try await pruneLedger(at: now)
         }
