@@ -46,6 +46,21 @@ import Vocabulary
         #expect(!fake.output.contains("has ended"))
     }
 
+    @Test(arguments: [Canned.runID, "\(Canned.runID) 01JD8ZQ4V0000000000000000C"])
+    func `also waits for a run that takes over the Pod meanwhile`(ids: String) async {
+        let next = "01JD8ZQ4V0000000000000000B"
+        let handedOn = run("lost").dropLast() + #","successor":"\#(next)"}"#
+        let isOrdered = Mutex(false)
+        let fake = FakeSystem(answer: { call in
+            if call.method == "POST" { isOrdered.withLock { $0 = true } }
+            guard isOrdered.withLock({ $0 }) else { return Canned.json(run("running")) }
+            let successor = run("lost", unconfirmed: Self.doubt, id: next)
+            return Canned.json(call.url.hasSuffix(next) ? successor : String(handedOn))
+        })
+        #expect(await fake.rota(line: "kill \(ids) --wait --yes") == .unconfirmed)
+        #expect(fake.errors.contains("Run \(next) is lost"))
+    }
+
     @Test func `names no exit status for a run that has none`() async {
         let fake = master(run("running"), run("running"), run("running"), run("lost"))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .done)

@@ -54,9 +54,7 @@ struct KillCommands: CommandHandler {
             session.report("kill requested for run \(id)", object: requested.value, as: "run/\(id)")
             return try warnIfUnconfirmed(of: requested)
         }
-        let deadline = session.deadline()
-        var ended = try await starts.waitForEnd(of: RunID(id), deadline)
-        while let next = ended.successor { ended = try await starts.waitForEnd(of: next, deadline) }
+        let ended = try await waitForLastEnd(of: RunID(id), session.deadline())
         if let unconfirmed = UnconfirmedEndWarning(ended.content) {
             session.printDocument(ended.value, as: [ended.title])
             throw unconfirmed.failure()
@@ -139,12 +137,22 @@ struct KillCommands: CommandHandler {
     private func requireEnds(of runs: [RunID], _ deadline: Deadline) async throws(Failure) {
         var unconfirmedEnds: [UnconfirmedEndWarning] = []
         for run in runs {
-            let ended = try await starts.waitForEnd(of: run, deadline).content
+            let ended = try await waitForLastEnd(of: run, deadline).content
             if let warning = UnconfirmedEndWarning(ended) { unconfirmedEnds.append(warning) }
         }
         if let first = unconfirmedEnds.first {
             throw first.failure(andOthers: unconfirmedEnds.count - 1)
         }
+    }
+
+    /// Waits for `run` to end, and then for each later run that takes over its Kubernetes Pod.
+    private func waitForLastEnd(
+        of run: RunID,
+        _ deadline: Deadline
+    ) async throws(Failure) -> Encoded<RunView> {
+        var ended = try await starts.waitForEnd(of: run, deadline)
+        while let next = ended.successor { ended = try await starts.waitForEnd(of: next, deadline) }
+        return ended
     }
 
     /// The run `id`, or the last of the later runs that have taken over its Kubernetes Pod.

@@ -9,7 +9,7 @@ package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible
     /// Takes `text` unchecked, as from the store.
     package init(_ text: String) { self.text = text }
 
-    /// `nil` if `text` is empty, too long, only dots, or has a control character.
+    /// `nil` if `text` is empty, too long, `.` or `..`, or has a control character.
     package init?(checking text: String) {
         guard (1...Self.byteLimit).contains(text.utf8.count), text != ".", text != "..",
             !text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
