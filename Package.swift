@@ -525,7 +525,7 @@ let package = Package(
             of: "JobList",
             on: [
                 "Vocabulary", "Platform", "SQLite", "Gossip", "LockLease", "Manifests",
-                "ListFixtures",
+                "ListFixtures", "Sealing",
             ]
         ),
         tests(

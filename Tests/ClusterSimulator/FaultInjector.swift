@@ -11,7 +11,6 @@ final class FaultInjector {
     private let end: Int64
     /// Until when the cluster recovers from the last of the `outages`.
     private var outageEnd: Int64 = 0
-    private var backup: (model: ModelStore, at: Int64)?
     /// How long after a fault no node is expected to be on time.
     private var recovery: Int64 { world.setup.term * 3 + 5_000 }
 

@@ -16,7 +16,7 @@ import Vocabulary
         return hash
     }
 
-    @Test func `give the same schedule if and only if their values are equal`() throws {
+    @Test func `give the same schedule for equal values, and more than one in all`() throws {
         for text in texts {
             let terms = try #require(try HashTerms(of: text))
             let count = try #require(terms.count)

@@ -230,7 +230,7 @@ import Vocabulary
         #expect(read.lines.first?.text == "0 4 * * * /opt/ü")
     }
 
-    @Test func `cost grows linearly with the crontab`() throws {
+    @Test func `plans thousands of jobs, and refuses those with too many variables`() throws {
         let many = (0..<2_000).map { "0 1 * * * /opt/report.sh shop\($0)" }.joined(separator: "\n")
         let names = Set(try plan(many).manifests.compactMap { $0["name"]?.string })
         #expect(names.count == 2_000 && names.contains("opt-report-shop1999"))

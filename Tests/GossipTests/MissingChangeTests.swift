@@ -167,7 +167,10 @@ import Vocabulary
         let peer = try #require(peers.first)
         let last = try #require(next.last)
         _ = machine.handle(announcement(last.position, peer), at: now)
-        #expect(nextRequest(of: &machine, &now).want == nil)
+        let asked = nextRequest(of: &machine, &now)
+        #expect(asked.want == nil)
+        #expect(asked.stream != nil)
+        #expect(asked.from == peer.address)
     }
 }
 

@@ -3,6 +3,7 @@ import Gossip
 import JobList
 import LockLease
 import SQLite
+import Sealing
 import TestSupport
 import Testing
 import Vocabulary
@@ -193,13 +194,14 @@ import Vocabulary
             var damaged = sound
             damaged.rows[place] ^= 0x10
             await #expect(throws: ReplicaError.self) { try await installation.add(damaged) }
-            // A chunk that also has a wrong row count is refused too.
+            // With a matching digest, the row checks refuse it: for the damage if they can see it,
+            // or else for the row that the count promises and the chunk lacks.
             let forged = SnapshotChunk(
                 position: damaged.position,
                 tombstoneCutoff: damaged.tombstoneCutoff,
                 count: damaged.count + 1,
                 isLast: false,
-                digest: damaged.digest,
+                digest: Hashing.digest(damaged.rows),
                 rows: damaged.rows
             )
             await #expect(throws: ReplicaError.self) { try await installation.add(forged) }

@@ -34,7 +34,9 @@ import Vocabulary
         let idle = try await fixture.put("idle")
         let run = try await fixture.claimRun(session, busy)
         // At 60 s this claim is early and changes nothing. At 180 s it queues behind the open run.
-        _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [60 + 60], to: 120))
+        let early = fixture.item(busy, from: 60, runs: [60 + 60], to: 120)
+        #expect(try await fixture.claim(session, early) == .early(clock: StoreFixture.at(60)))
+        #expect(try await fixture.store.pendingStarts(of: busy.uid).isEmpty)
         fixture.advance(to: 180)
         _ = try await fixture.claim(session, fixture.item(busy, from: 60, runs: [120]))
         #expect(try await fixture.store.pendingStarts(of: busy.uid).count == 1)

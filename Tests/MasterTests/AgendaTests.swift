@@ -111,8 +111,7 @@ import Vocabulary
             for (reason, start) in [("disk", Int64(1)), ("net", 1), ("disk", 50)] {
                 await cli.done("job pause a b --reason \(reason) --from \(hour(start)) --for 2h")
             }
-            func agenda(resuming body: Value? = nil) async throws -> Value {
-                if let body { _ = try await cli.cluster.ask("POST", "/v1/jobs/a:resume", body) }
+            func agenda() async throws -> Value {
                 try await cli.catchUp()
                 return try await cli.get("agenda?from=\(hour(0))&to=\(hour(5))")
             }
@@ -128,20 +127,23 @@ import Vocabulary
                 nameLimit: 3
             )
             #expect(cut.items.map(\.jobs) == [["a", "b"], ["a"]] && !cut.isComplete)
-            // Each step has a request to resume `a`, and the jobs that each of the four pauses then
-            // has. The first two requests cancel nothing, since `from` requires `planned` and must
+            // Each step has a request to resume `a`, its status, and the jobs that each of the four
+            // pauses then has. The first two are refused, since `from` requires `planned` and must
             // not be null. The third cancels one `disk` pause, and the fourth the other.
-            let steps: [(Value, [Value])] = [
-                (["from": .of(hour(1))], [both, both, both, both]),
-                (["planned": true, "from": .null], [both, both, both, both]),
+            let steps: [(Value, Int, [Value])] = [
+                (["from": .of(hour(1))], 422, [both, both, both, both]),
+                (["planned": true, "from": .null], 422, [both, both, both, both]),
                 (
                     ["planned": true, "reason": "disk", "from": .of(hour(1))],
+                    200,
                     [both, ["b"], both, both]
                 ),
-                (["planned": true, "reason": "disk"], [both, ["b"], both, ["b"]]),
+                (["planned": true, "reason": "disk"], 200, [both, ["b"], both, ["b"]]),
             ]
-            for (body, jobs) in steps {
-                #expect(try await agenda(resuming: body).column("jobs", of: "pauses") == jobs)
+            for (body, status, jobs) in steps {
+                let response = try await cli.cluster.ask("POST", "/v1/jobs/a:resume", body)
+                #expect(response.status == status, "\(body)")
+                #expect(try await agenda().column("jobs", of: "pauses") == jobs)
             }
         }
     }

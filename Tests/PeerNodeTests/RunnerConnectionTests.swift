@@ -101,7 +101,8 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of a later release serves a node of this one`() async throws {
-        let runner = try await RunnerFixture(folder: folder, versions: ProtocolVersions(1...7))
+        let later = ProtocolVersions(1...runnerProtocolVersions.newest + 1)
+        let runner = try await RunnerFixture(folder: folder, versions: later)
         let link = await link()
         await link.start(RunOrder.shell("exit 3"))
         try await requireEventually { !reports.isEmpty }

@@ -128,11 +128,13 @@ import Vocabulary
     }
 
     @Test func `requests one wake-up at a time, however often it is prompted`() {
-        var machine = machineWithSession
+        var machine = SessionMachine(settings: SessionSettings(), at: .boot)
         var wakes: [MonotonicInstant] = []
         func take(_ actions: [SessionMachine.Action]) {
             for case .wake(let instant) in actions { wakes.append(instant) }
         }
+        take(machine.handle(.start, at: .boot))
+        take(machine.handle(.opened(ours, sentAt: .boot), at: .boot + .milliseconds(5)))
         for count in 1...50 {
             take(machine.handle(.renewNow, at: .boot + .milliseconds(100 + count)))
         }
@@ -142,7 +144,7 @@ import Vocabulary
             let due = wakes.filter { $0 <= now }
             wakes.removeAll { $0 <= now }
             for _ in due { take(machine.handle(.deadlineReached, at: now)) }
-            #expect(wakes.count <= 2, "second \(second)")
+            #expect(wakes.count == 1, "second \(second)")
         }
     }
 

@@ -110,8 +110,11 @@ import Vocabulary
                 page(Array(entries[..<30]), isLast: false),
                 page(Array(entries[30...]), isFirst: false, from: 30),
             ]
-            // For a list in two pages, this checks only that the node does varied work.
-            #expect(Set(transcript(of: halves.map { .load($0) }, readAt: -100)).count > 10)
+            let paged = transcript(of: halves.map { .load($0) }, readAt: -100)
+            #expect(Set(paged).count > 10)
+            // A transcript has a line for each event, so the jobs are added in two events too.
+            let puts: [SchedulerEvent] = [.put(Array(entries[..<30])), .put(Array(entries[30...]))]
+            #expect(paged == transcript(of: puts, readAt: -100), "seed \(seed)")
         }
     }
 

@@ -34,7 +34,7 @@ import Testing
         #expect(!dumped.contains(key.base64) && !dumped.contains("bytes"))
     }
 
-    @Test func `is distinguished from another by a message that does not reveal it`() {
+    @Test func `of the wrong length has an error message that says how to make one`() {
         #expect(
             SealingError.wrongLength(bytes: 5).description
                 == """

@@ -52,7 +52,7 @@ import Vocabulary
         #expect(lookups.value == 1)
     }
 
-    @Test func `are cached within a bound, and survive resolver failures`() async {
+    @Test func `are cached within a bound, and empty for an unknown name`() async {
         let many = (1...40).map { "10.1.0.\($0)" }
         let (cache, _) = makeCache([many, []])
         #expect(await cache.resolved(peer).count == AddressCache.addressLimit)
