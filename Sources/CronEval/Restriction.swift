@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Filters fire times by calendar days and blackout periods, then delays them by the jitter.
 struct Restriction: Sendable {
-    /// Unix seconds that hold all fires in any zone: a day before 1970 to twice the last fire time.
+    /// Unix seconds that hold all fires: from before 1970 to twice `Grid.last`, which is in ms.
     private static let allSeconds: Range<Int64> = -100_000..<(Grid.last / 500)
 
     var calendar: CalendarRule?
@@ -33,7 +33,7 @@ struct Restriction: Sendable {
         var start = removingDelay(instant)
         while let fire = nextOnAllowedDay(after: start, of: schedule) {
             guard let period = blackouts.period(at: fire.unixSeconds) else { return fire + delay }
-            start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)
+            start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)  // Skip the blackout.
         }
         return nil
     }

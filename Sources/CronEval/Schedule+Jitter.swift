@@ -64,10 +64,10 @@ extension Schedule {
         var periods: [DelayPeriod] = []
         var start = DelayPeriod.earliest
         var earlier: [(delay: Duration, through: Instant)] = []
+        // Appends periods from `start` through `end`, and advances `start`; none if `end <= start`.
         func add(through end: Instant, _ delay: Duration, filter: Schedule? = nil) {
-            // Delays often differ by whole seconds, so two scheduled times could get the same fire
-            // time. While a longer delay still has fire times, add a fraction of a second to the
-            // shorter one.
+            // Delays that differ by whole seconds could give two scheduled times one fire time. So
+            // until an earlier, longer delay has no fire times left, this one gets `extra` added.
             let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
             let collisionsEnd = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997  // 1 to 997 ms

@@ -44,7 +44,7 @@ extension Schedule {
         calendar: CalendarRule? = nil,
         jitter: Duration? = nil
     ) throws(ScheduleError) {
-        // The `else` branch is the general case; the code after it is the fast path.
+        // The fast path, for a plain expression without calendar or jitter, follows this guard.
         guard calendar == nil, jitter == nil || jitter == .zero,
             let rules = zones.rules(named: zone), let plain = PlainReader.read(text)
         else {
@@ -137,6 +137,7 @@ extension Schedule {
         return schedule
     }
 
+    /// Creates the union of the schedules `all`, with the zone and calendar of the first.
     private init(_ text: String, anyOf all: [Self], delay: Duration) {
         self = all[0]
         self.text = text
@@ -214,7 +215,6 @@ extension Schedule {
         return modified(self) { $0.timing = timing.anchored(at: start, in: clock.zone) }
     }
 
-    /// The schedule with its end date removed.
     package var withoutLastDay: Self {
         guard var bounds = restriction?.value.bounds, bounds.last != nil else { return self }
         bounds.last = nil

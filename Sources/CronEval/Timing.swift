@@ -108,7 +108,7 @@ extension CalendarRule {
     }
 }
 
-/// Adapters from `Instant` to the searches in whole seconds.
+/// Adapters from `Instant` to the searches in whole seconds, clamped so that nothing overflows.
 extension WallTimes {
     fileprivate func next(after instant: Instant, by clock: WallClock) -> Instant? {
         let second = min(max(instant.unixSeconds, -1), Self.lastSecond) + 1

@@ -65,6 +65,7 @@ extension ByteWriter {
         }
     }
 
+    /// Writes one part of a snapshot of the replica.
     mutating func chunk(_ value: SnapshotChunk) {
         put(value.position)
         put(value.tombstoneCutoff)

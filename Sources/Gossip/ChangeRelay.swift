@@ -33,7 +33,7 @@ struct ChangeRelay: Equatable, Sendable {
     struct Outgoing: Equatable, Sendable {
         let frame: Frame
         let size: Int
-        let source: PeerAddress?
+        let source: PeerAddress?  // The peer that the frame came from, if any.
     }
 
     static let maxHeldBatches = 4_096
@@ -65,7 +65,6 @@ struct ChangeRelay: Equatable, Sendable {
     /// The frames waiting to be pushed.
     private(set) var outgoing: [Outgoing] = []
     private(set) var outgoingBytes = 0
-    /// When `outgoing` is due to be pushed.
     private(set) var pushDue: MonotonicInstant?
     /// The last revision that was pushed, or will be.
     var pushedThrough: Revision
@@ -130,7 +129,6 @@ struct ChangeRelay: Equatable, Sendable {
         return index == held.count || held[index].batch.position.revision != revision
     }
 
-    /// Whether another batch of `size` bytes fits in the buffer.
     func canHold(_ size: Int, _ tuning: GossipTuning) -> Bool {
         held.count < Self.maxHeldBatches && heldBytes + size <= tuning.heldLimit
     }
@@ -148,7 +146,6 @@ struct ChangeRelay: Equatable, Sendable {
         held.removeFirst(count)
     }
 
-    /// Discards the held batches from `revision` on.
     mutating func dropHeld(from revision: Revision = .zero) {
         let index = index(of: revision)
         for held in held[index...] { heldBytes -= held.size }
@@ -203,7 +200,7 @@ struct ChangeRelay: Equatable, Sendable {
     /// slow down the writer.
     mutating func takeOutgoing(_ tuning: GossipTuning, at now: MonotonicInstant) -> [[Frame]] {
         var packets: [[Frame]] = []
-        var left = 0
+        var left = 0  // The bytes still free in the last packet.
         for item in outgoing {
             if item.size > left {
                 packets.append([])

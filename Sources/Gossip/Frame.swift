@@ -63,7 +63,6 @@ package enum Frame: Equatable, Sendable {
 }
 
 extension Frame {
-    /// Who sent the frame, if it says so.
     package var sender: Sender? {
         switch self {
         case .ping(_, target: _, from: let sender), .ack(_, from: let sender), .have(let sender),
@@ -128,7 +127,6 @@ package enum StreamReply: Equatable, Sendable {
 }
 
 extension StreamReply {
-    /// Who sent the reply, if it says so.
     package var sender: Sender? {
         switch self {
         case .difference(let roster, _), .roster(let roster): roster.sender

@@ -234,7 +234,7 @@ extension GossipMachine {
     /// Asks a peer for the missing batches when due; a timed-out request is repeated by stream.
     mutating func repairIfDue(at now: MonotonicInstant) {
         if case .requesting(let source, _, let until) = changes.repair, until <= now {
-            // The peer's release may lack datagram requests.
+            // The datagram got no response, perhaps because the peer's release is too old for it.
             changes.unresponsivePeer = source
             applyNext()
             return fetch(from: source)

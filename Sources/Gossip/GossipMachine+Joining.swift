@@ -95,7 +95,7 @@ extension GossipMachine {
         let snapshot = RosterSnapshot(sender: theirs.sender, statements: [theirs.statement])
         mergeRoster(snapshot, at: now)
         let known = Set(theirs.hashes)
-        // A peer that knows no members yet also receives the failed and departed ones.
+        // A peer that sent only its own hash also receives the failed and departed members.
         let knowsNobody = known.count <= 1
         var statements = known.contains(me.rosterHash) ? [] : [ownStatement]
         var own: Set<UInt64> = [me.rosterHash]
@@ -178,6 +178,7 @@ extension GossipMachine {
             // Where datagrams are blocked, only a stream can end a partition.
             pushPull(with: address, at: now)
         }
+        // A failed member is also sent our statement about it, so that it can refute that.
         let mine = Frame.statement(ownStatement)
         for member in failed {
             let ping = Frame.ping(nextNumber(), target: nil, from: sender)

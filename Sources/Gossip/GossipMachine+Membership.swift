@@ -143,7 +143,8 @@ extension GossipMachine {
             reportNameConflict(about: claimed.address, at: now)
             return nil
         }
-        guard claimed.version > me.version else { return nil }
+        guard claimed.version > me.version else { return nil }  // Ours already overrides it.
+        // Being accused suggests that this peer itself is slow, so its own health score suffers.
         if claimed.state != .alive, !isElsewhere { prober.degradeHealth(by: 1, at: now) }
         raiseIncarnation(above: claimed.incarnation)
         return announceSelf()

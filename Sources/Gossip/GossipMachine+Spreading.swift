@@ -17,7 +17,7 @@ extension GossipMachine {
     /// Records that the local job list reached `position` by means other than gossip.
     mutating func advance(to position: Position, at now: MonotonicInstant) {
         guard position.revision > changes.applied.revision else { return }
-        // The batches being applied were already forwarded when they arrived.
+        // Announce only a position beyond the batches being applied, which were already forwarded.
         let needsAnnouncement = changes.applyingThrough.map { position.revision > $0 } ?? true
         move(to: position)
         // Delay the announcement, since the batch's source may be about to publish it.

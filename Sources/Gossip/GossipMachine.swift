@@ -48,7 +48,6 @@ package enum GossipEvent: Equatable, Sendable {
     case leave
 }
 
-/// The contents and origin of one datagram.
 package struct ReceivedPacket: Equatable, Sendable {
     package let frames: [Frame]
     package let address: PeerAddress
@@ -59,7 +58,6 @@ package struct ReceivedPacket: Equatable, Sendable {
     }
 }
 
-/// The result of applying batches to the replica.
 package enum ReplicaApplyResult: Equatable, Sendable {
     /// All applied or known already.
     case applied(Position)
@@ -161,10 +159,9 @@ package struct GossipMachine: Sendable {
     var skew = ClockSkew()
     private var wakeDue: MonotonicInstant?
 
-    /// When recurring work is due.
     struct Deadlines: Equatable, Sendable {
         var joins: [MonotonicInstant] = []
-        /// When to try joining again if alone; `nil` means that the machine is not running.
+        /// When to ask a contact for its roster if alone; it is set whenever the machine runs.
         var pushPull: MonotonicInstant?
         var gossip: MonotonicInstant?
         var redial: MonotonicInstant?
@@ -179,6 +176,7 @@ package struct GossipMachine: Sendable {
         /// The earliest time for the next report of a name conflict.
         var nameConflictReport: MonotonicInstant?
 
+        /// The earliest deadline that always needs a wake-up; `gossip` needs one only with updates.
         var next: MonotonicInstant? {
             var next = joins.first
             next.lower(to: pushPull)
@@ -347,7 +345,7 @@ package struct GossipMachine: Sendable {
         if !broadcasts.isEmpty { first.lower(to: deadlines.gossip) }
         first.lower(to: newcomers.nextDue)
         guard let next = first?.roundedUp else { return }
-        if let wakeDue, wakeDue > now, wakeDue <= next { return }
+        if let wakeDue, wakeDue > now, wakeDue <= next { return }  // The timer fires soon enough.
         wakeDue = next
         outbox.append(.wake(at: next))
     }
@@ -432,6 +430,7 @@ package struct GossipMachine: Sendable {
         where isWanted: (Member) -> Bool = { _ in true }
     ) -> [PeerAddress] {
         let candidates = roster.presentSlots
+        // In a large roster, try a few random draws before filtering all members.
         if candidates.count > 4 * count {
             var chosen: [Int] = []
             for _ in 0..<4 * count where chosen.count < count {

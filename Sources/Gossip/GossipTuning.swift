@@ -38,7 +38,7 @@ package struct GossipTuning: Equatable, Sendable {
     package var joinDelays: [Duration] = [.zero, .seconds(1), .seconds(3), .seconds(10)]
     /// The interval at which the addresses of missing members are redialed, indefinitely.
     package var redialInterval = Duration.seconds(10)
-    /// Small clusters redial sooner than `redialInterval`, but allow this long per address.
+    /// Small clusters redial sooner than `redialInterval`: after this long per address dialed.
     package var redialPause = Duration.seconds(4)
     /// How long a failed member is remembered and redialled.
     package var failedRetention = Duration.seconds(72 * 3_600)

@@ -72,7 +72,7 @@ extension GossipMachine {
             guard let index = newcomers.index(of: newcomer.number) else { continue }
             guard newcomer.triesLeft > 1 else {
                 newcomers.pending.remove(at: index)
-                let member = newcomer.member
+                let member = newcomer.member  // Its last probe has timed out.
                 if let reply = newcomer.streamReply {
                     // Probes fall back to streams, so it will not be suspected.
                     admit(newcomer, reply, at: now)

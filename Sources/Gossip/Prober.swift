@@ -24,7 +24,7 @@ struct Prober: Sendable {
         let number: UInt64
         let requester: PeerAddress
         let requesterNumber: UInt64
-        /// When to send the requester a nack; `nil` once it has been sent.
+        /// When to report that the target has not responded (a nack); `nil` once that is sent.
         var nackDue: MonotonicInstant?
     }
 
@@ -126,7 +126,7 @@ struct Prober: Sendable {
         let since = silentSince[name] ?? probe.sent
         guard since.duration(to: now) < grace else { return true }
         if silentSince[name] == nil, rechecks.count < Self.relayLimit {
-            rechecks.append((name, now + grace))
+            rechecks.append((name, now + grace))  // Rechecks have the same limit as relays.
         }
         silentSince[name] = since
         return false
@@ -181,6 +181,7 @@ extension GossipMachine {
         }
         guard prober.healthScore < Prober.unhealthyScore else { return }
         let grace = tuning.suspendedGrace
+        // A host that accepts connections has a suspended process, which gets extra time.
         if silent.isConnected, !prober.maySuspect(silent, at: now, after: grace) { return }
         // A new suspicion needs room in the budget; confirming an existing one does not.
         if roster[silent.target]?.member.state == .alive,
@@ -303,7 +304,6 @@ extension GossipMachine {
         sendByStream([statement(about: member, at: now)], to: member.address)
     }
 
-    /// Returns a statement with our current view of `member`.
     func statement(about member: Member, at now: MonotonicInstant) -> Statement {
         roster[member.name].map { statement(of: $0, at: now) } ?? Statement(member, by: me.name)
     }

@@ -21,7 +21,7 @@ struct ReliableSends: Equatable, Sendable {
 
     var open: [Order] = []
     private var received: [ReceivedOrder] = []
-    /// The leave messages sent by number, the peers that acknowledged, and how many must.
+    /// The recipient of each leave message by its number, the peers that acked, and how many must.
     var leaveMessages: [UInt64: PeerAddress] = [:]
     var leaveAcks: [PeerAddress] = []
     var requiredLeaveAcks = 0
@@ -76,6 +76,7 @@ extension GossipMachine {
             parts = nodes.slices(ofAtMost: Self.lastNodesPerFrame).map { .ran(Array($0)) }
         case .pendingStarts, .notifier, .timers, .outageQuestion, .outagePromise: parts = [signal]
         }
+        // The number 0 asks for no acknowledgement.
         for part in parts { send([.signal(0, part, from: me.name)], to: targets.map(\.address)) }
     }
 

@@ -6,7 +6,6 @@ extension Roster {
     /// The number of confirmations that gives a suspect the least time to refute.
     private static let maxConfirmations = 2
 
-    /// The effect of a statement on the roster.
     enum MergeResult: Equatable {
         /// The statement contains nothing new.
         case known
@@ -30,6 +29,7 @@ extension Roster {
         let held = records[slot].member
         if claimed == held.version { return confirm(slot, by: statement.accuser) }
         if claimed < held.version {
+            // Correct the sender only if it is wrong about whether the member is present.
             return held.isPresent == statement.member.isPresent ? .known : .outdated(held)
         }
         if claimed.state == .failed, held.isPresent {
@@ -68,7 +68,7 @@ extension Roster {
         }
         let kept = gone.filter { !isTooOld($0) }
             .sorted { ($0.since, $0.member.name) < ($1.since, $1.member.name) }
-        // A stream of ephemeral nodes must not displace a failed member that needs attention.
+        // The last `goneLimit` stay. Ephemeral nodes go first, so they displace no failed member.
         let byImportance =
             kept.filter(\.member.isEphemeral) + kept.filter { !$0.member.isEphemeral }
         let reaped = (gone.filter(isTooOld) + byImportance.dropLast(goneLimit)).map(\.member)

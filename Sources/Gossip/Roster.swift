@@ -17,7 +17,6 @@ struct Roster: Equatable, Sendable {
         /// The member's contribution to the roster digest.
         fileprivate(set) var rosterHash: UInt64 = 0
 
-        /// The list of slots that the record belongs in.
         fileprivate var list: WritableKeyPath<Roster, [Int]> {
             member.isPresent ? \.presentSlots : \.goneSlots
         }
@@ -44,7 +43,7 @@ struct Roster: Equatable, Sendable {
     private var suspectSlots: [Int] = []
     /// The member that most recently advertised each address.
     private var namesByAddress: [PeerAddress: NodeName] = [:]
-    /// A digest of the present members, excluding this peer; equal views give equal digests.
+    /// The sum of the present members' hashes, excluding this peer; equal views give equal digests.
     private(set) var digest: UInt64 = 0
     let tuning: GossipTuning
 
@@ -61,7 +60,6 @@ struct Roster: Equatable, Sendable {
     /// - Complexity: O(members).
     var present: [Member] { presentSlots.map { records[$0].member } }
     var presentCount: Int { presentSlots.count }
-    /// The hash of each present member.
     var hashes: [UInt64] { presentSlots.map { records[$0].rosterHash } }
     var suspectCount: Int { suspectSlots.count }
     var gone: [Member] { goneSlots.map { records[$0].member } }
@@ -141,7 +139,6 @@ struct Roster: Equatable, Sendable {
         if let slot = slotsByName[name] { records[slot].member.streamOnlyReplies = 0 }
     }
 
-    /// Records the round-trip time and clock offset measured by one probe.
     mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
         guard let slot = slotsByName[name] else { return }
         records[slot].member.roundTrip = roundTrip
@@ -230,7 +227,7 @@ struct Roster: Equatable, Sendable {
     private mutating func removeFromList(of record: Record) {
         let list = record.list
         guard let last = self[keyPath: list].popLast(), record.listIndex < self[keyPath: list].count
-        else { return }
+        else { return }  // The record's entry was the last one, so nothing has to move.
         self[keyPath: list][record.listIndex] = last
         records[last].listIndex = record.listIndex
     }

@@ -86,7 +86,7 @@ package enum StreamCodec {
         case .compare: return .compare(try reader.rosterDigest())
         case .pull: return .pull(after: try reader.revision())
         case .snapshot:
-            let flags = try reader.byte()
+            let flags = try reader.byte()  // Bit 0 means that a key follows, and bit 1 a base.
             return .snapshot(
                 after: flags & 1 == 0 ? nil : try reader.key(),
                 base: flags & 2 == 0 ? nil : try reader.position()

@@ -347,7 +347,6 @@ package protocol LeaseStore: Sendable {
 }
 
 extension LeaseStore {
-    /// Accepts the store as it is, and begins its next epoch.
     package func acceptHistory() async throws(StoreError) -> StoreIdentity {
         try await acceptHistory(beyond: 0)
     }

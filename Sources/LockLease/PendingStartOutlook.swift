@@ -28,7 +28,8 @@ extension PendingStartOutlook {
     /// ``StoreModel/dueStarts(perJob:at:)`` as a query of the SQL stores; the arguments are SQL.
     ///
     /// `place` is a start's position in its `StartQueue`, and `room` is how many more runs its job
-    /// may open (`NULL` for any number). The cause `part` is a shard.
+    /// may open (`NULL` for any number). The cause `part` is a shard. `in_cause` numbers the starts
+    /// of each cause, so that only the first backfill of a job with a flow is listed.
     package static func dueQuery(_ columns: String, now: String, limit: String) -> String {
         """
         SELECT \(columns) FROM (

@@ -105,7 +105,6 @@ package enum EditExpectation: Equatable, Sendable, CustomStringConvertible {
     /// No live object has this key.
     case absent
     case version(Version)
-    /// Any state is accepted.
     case any
     /// No live object has this key, and the job `from`, which is being renamed, has this version.
     case renaming(from: String, Version)
@@ -148,7 +147,7 @@ package struct ObjectEdit: Equatable, Sendable {
 
 /// The job settings that the store uses to decide claims, finishes and takeovers.
 package struct ClaimPolicy: Equatable, Sendable {
-    /// For pings and approvals, whose attempts do no work that a repetition would double.
+    /// The node loss policy of pings and approvals, which do no work and are safe to repeat.
     private static let alwaysRepeated = NodeLossPolicy.retry(limit: 100)
 
     package var isEnabled: Bool
@@ -312,7 +311,7 @@ package struct Grant: Equatable, Sendable {
 package struct Completion: Equatable, Sendable {
     /// The name of the result that records which interpreter replaced the one in the `#!` line.
     ///
-    /// It is stored with every run, since the log of an older runner lacks it.
+    /// It is stored even without downstream jobs, since an older runner does not log it.
     package static let interpreterResult = "rota_interpreter"
 
     package let run: RunID

@@ -80,7 +80,6 @@ package struct LogBatch: Equatable, Sendable {
         text += bytes[range]
     }
 
-    /// Returns the batch without its first `size` bytes.
     package func dropping(_ size: Int) -> LogBatch {
         var rest = LogBatch()
         var position = 0

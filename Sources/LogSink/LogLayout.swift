@@ -176,7 +176,7 @@ package struct LogLayout: Equatable, Sendable {
         // Mutates in place, because copying the chunk would copy its text.
         open?.add(bytes, in: range, of: segment)
         end += Int64(range.count)
-        guard !isHeadFull else { return dropOldest() }
+        guard !isHeadFull else { return dropOldest() }  // The lines went into the tail.
         headEnd = end
         tailStart = end
     }

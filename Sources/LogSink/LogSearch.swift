@@ -52,7 +52,6 @@ package struct LogNeedle: Equatable, Sendable {
     }
 }
 
-/// What a search found.
 package struct LogHits: Sendable {
     /// The first lines that match, with the offset each starts at.
     package fileprivate(set) var lines: [(offset: Int64, line: LogLine)] = []
@@ -78,7 +77,7 @@ package struct LogHits: Sendable {
 
 /// The search state for lines that were too long to be stored in one piece.
 private struct LineMatcher {
-    /// For each stream's unfinished line, its last bytes and whether the line has matched already.
+    /// For each stream's open line, the bytes that may begin a match, and whether it matched.
     private var parts: [LogStream: (text: [UInt8], isFound: Bool)] = [:]
 
     /// Whether a match ends in `line`, even one begun in an earlier piece; once per whole line.

@@ -63,6 +63,8 @@ struct LogShares {
     var offender: UID? { total - limit > limit / 10 ? bySurplus.last.map { UID($0) } : nil }
 
     /// Returns which to remove of `logs`, the oldest ``logsPerJob`` of each of ``nextJobs``.
+    ///
+    /// A log is removed only while its job, its tenant and the whole store all take too much.
     mutating func choose(among logs: [Log]) -> [Log] {
         let askedJobs = nextJobs
         // With equal ranks of 0, each job's logs are ordered by age alone.
@@ -89,7 +91,7 @@ struct LogShares {
         return chosen
     }
 
-    /// Returns the logs that each group must lose to get within its share.
+    /// Returns the logs that each group must lose to fit its share, ranked anew by its own size.
     private static func ranked(
         _ logs: [Ranked],
         by group: (Log) -> String,

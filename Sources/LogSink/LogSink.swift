@@ -97,7 +97,6 @@ package protocol LogReader: Sendable {
 }
 
 extension LogReader {
-    /// Returns the first page of each existing log, reading the logs one at a time.
     package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     {
         try await pages(of: runs, from: 0, limit: limit)
@@ -119,14 +118,13 @@ extension LogReader {
         return pages
     }
 
-    /// Returns the length of each existing log, querying the logs one at a time.
+    /// Reads each log beyond its end, which returns no lines but reports its length and state.
     package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         try await pages(of: runs, from: .max, limit: 0)
             .mapValues { LogLength(end: $0.end, isComplete: $0.isComplete) }
     }
 }
 
-/// A log's current length, and whether it is complete.
 package struct LogLength: Equatable, Sendable {
     /// The offset after everything printed so far.
     package let end: Int64
@@ -195,7 +193,6 @@ package struct LogRetention: Equatable, Sendable {
     }
 }
 
-/// Why a log could not be written or read.
 package enum LogError: Error, Equatable, Sendable {
     /// The log never existed, or retention removed it.
     case noSuchLog(RunID)
@@ -234,7 +231,6 @@ extension LogError: CustomStringConvertible {
     }
 }
 
-/// How many logs a sink has removed.
 package struct PrunedLogs: Equatable, Sendable {
     package var count = 0
     /// The number of logs removed only because the sink was over its size limit.

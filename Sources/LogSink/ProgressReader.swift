@@ -53,6 +53,7 @@ package enum ProgressLine: Equatable, Sendable {
         self = .result(name: String(name), value: String(value))
     }
 
+    /// Converts `40` or `0.4` to a percentage; returns `nil` if it is malformed or above 100.
     private static func percent(_ text: Substring) -> Int? {
         let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         let hasOnlyDigits = parts.allSatisfy { $0.allSatisfy { (0x30...0x39).contains($0) } }

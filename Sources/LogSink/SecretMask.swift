@@ -3,9 +3,8 @@
 /// A set of secrets, compiled so that one pass over any number of bytes finds them all.
 ///
 /// It is the automaton of Aho and Corasick, "Efficient string matching" (1975): the cost per byte
-/// does not depend on how many secrets there are or how they overlap. Positions whose next two
-/// bytes start no secret, which is nearly all, cost a nanosecond each. Memory: 24 bytes per byte of
-/// secret.
+/// does not depend on how many secrets there are or how they overlap. Nearly all positions have two
+/// bytes that start no secret, and cost a nanosecond each. Memory: 24 bytes per byte of secret.
 package struct SecretMask: Sendable {
     package static let minLength = 4
     package static let maxLength = 4_096
@@ -44,9 +43,8 @@ package struct SecretMask: Sendable {
 
     package static let none = SecretMask([])
 
-    /// Creates a mask for `secrets`.
+    /// Masks each line of a secret separately, in pieces if it is longer than ``maxLength``.
     ///
-    /// Each line of a secret is masked separately, in pieces if it is longer than ``maxLength``.
     /// Lines shorter than ``minLength`` are ignored, since they would mask much of a log.
     package init(_ secrets: [[UInt8]]) {
         let lines = secrets.flatMap { $0.split { $0 == LogLine.newline || $0 == 0x0D } }
@@ -177,7 +175,7 @@ package struct SecretFilter: Sendable {
         var position = 0
         while position < bytes.count {
             if node == 0 {
-                release(into: &output, keeping: 0)
+                release(into: &output, keeping: 0)  // No secret is in progress at the root.
                 let next = mask.nextBeginning(in: bytes, from: position)
                 output += bytes[position..<next]
                 position = next
@@ -220,7 +218,7 @@ package struct SecretFilter: Sendable {
         let end = held.count - count
         guard end > 0 else { return }
         var position = min(covered, end)
-        var coveredNow = max(0, covered - end)
+        var coveredNow = max(0, covered - end)  // Counted from `end`, as is `laterMatches`.
         var laterMatches: [Range<Int>] = []
         for match in matches {
             guard match.lowerBound < end else {

@@ -96,7 +96,6 @@ extension NodeContext {
         await dispatcher.update(.members(candidates))
     }
 
-    /// Records and publishes whether this node's copy of the job list is stale.
     func recordStale(_ isStale: Bool) async {
         health.change { $0.isStale = isStale }
         let fields: KeyValuePairs = ["revision": "\(await replica.position().revision)"]
@@ -187,6 +186,7 @@ extension NodeContext {
     private func publishMissingZones(_ watch: inout MissingZoneWatch) async {
         var missing = zones.missing
         if !missing.isEmpty, watch.isCheckDue(at: SystemClock.monotonic),
+            // Looking a zone up loads it, if it has been installed since.
             missing.contains(where: { zones.rules(named: $0) != nil })
         {
             await dispatcher.update(.zonesRenewed)

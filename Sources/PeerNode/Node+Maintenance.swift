@@ -48,7 +48,7 @@ extension NodeContext {
             }
             let write = profile.write(for: session)
             if write != written {
-                // The default payload form must be recorded before the first profile is written.
+                // Record the default payload form first: it depends on whether a profile exists.
                 if written == nil { try await operations.payloadForms.recordDefault() }
                 // If the write fails, what the store has is unknown.
                 written = nil
@@ -150,7 +150,7 @@ extension NodeContext {
 }
 
 extension JobSpec {
-    /// How long timers in `state` are kept; `nil` (forever) if expired and the job accepts timers.
+    /// How long timers in `state` are kept; expired ones stay (`nil`) while the job has `timers`.
     func retention(ofTimersIn state: TimerState) -> Duration? {
         state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }

@@ -44,7 +44,6 @@ package enum NodeCommand {
         ]
     )
 
-    /// Runs the program, and returns its exit code.
     package static func main(_ arguments: [String]) async -> Int32 {
         // This command is internal, so it is not in the table.
         if arguments == [SQLProcess.subcommand] { return await SQLProcess.run() }
@@ -146,8 +145,7 @@ package enum NodeCommand {
         invocation.duration("grace") ?? .seconds(20)
     }
 
-    /// Returns the host's restrictions on tasks from the options, after validating the task user,
-    /// the allowed addresses and the host rule file.
+    /// Returns the host's restrictions on tasks from the options, after validating them.
     static func host(_ invocation: Invocation) throws -> RunnerHost {
         var host = RunnerHost()
         host.rulePath = invocation.text("host-rule")

@@ -78,7 +78,6 @@ struct NodeContext: Sendable {
         return try await copies.sink.storedLengths(of: [run]).isEmpty ? logs : copies.reader
     }
 
-    /// The identity on whose behalf `call` acts.
     func caller(of call: Call) -> Caller {
         call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
     }
@@ -100,7 +99,6 @@ struct NodeContext: Sendable {
     }
 }
 
-/// Counts how runs ended here.
 final class RunCounters: Sendable {
     let byState = Mutex<[RunState: Int]>([:])
 }

@@ -48,6 +48,7 @@ import Vocabulary
         var sent = message(to: "ada")
         sent.state = .sent
         let views = [sent, message(to: "bob")].map(MessageView.init)
+        // The view inlines the fields of the first unsent message, or of the first if all are sent.
         #expect(SendingView(views).value["to"] == "bob")
         #expect(SendingView([views[0]]).value["to"] == "ada")
     }

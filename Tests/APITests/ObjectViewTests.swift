@@ -43,6 +43,7 @@ import Vocabulary
 @Suite struct `A step of a graph` {
     @Test(
         arguments: [
+            // Each case has a state, whether the step is in progress, and how its run ended.
             ("waiting", true, nil), ("running", true, nil), ("timed-out", false, .timedOut),
             ("not-run", false, nil), ("postponed", false, nil),
         ] as [(String, Bool, RunState?)]

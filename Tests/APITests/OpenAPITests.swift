@@ -78,6 +78,7 @@ import Vocabulary
         let named = document.allStrings.filter { $0.hasPrefix(prefix) }
             .map { String($0.dropFirst(prefix.count)) }
         #expect(Set(named) == Set((document["components"]?["schemas"]?.object ?? [:]).keys))
+        // `ParcelPage` is the listing of parcels, and `JobSpec` comes from `runUnsaved`.
         #expect(Set(named).isSuperset(of: ["ParcelPage", "ParcelLabel", "Problem", "JobSpec"]))
     }
 

@@ -18,11 +18,12 @@ struct ParcelView: Payload {
     var size = OpenEnum(Size.small)
     var sent: Instant?
     var label: Label?
-    var note: String??
+    var note: String??  // The outer `nil` omits the field, and the inner one is `null`.
     var weights: [Int] = []
 
     static let blank = Self()
     static let table = FieldTable<Self>([
+        // The arguments are the field's name, its property, its help text and an example.
         .always("name", \.name, "Its name.", as: "books"),
         .always("size", \.size, "Its size."),
         .always("sent", \.sent, "When."),

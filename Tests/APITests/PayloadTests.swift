@@ -22,6 +22,7 @@ import Vocabulary
     }
 
     @Test func `distinguishes null from absent for a doubly optional property`() throws {
+        // `note` is doubly optional and keeps the null; `label` is a plain optional and drops it.
         let removing = try ParcelView(checking: ["note": .null, "label": .null])
         #expect(removing.note == .some(nil) && removing.label == nil)
         #expect(removing.value["note"] == .null && removing.value["label"] == nil)

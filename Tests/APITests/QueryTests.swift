@@ -13,6 +13,7 @@ import Vocabulary
     }
 
     @Test func `are read by their types, and lists add up`() throws {
+        // `tenant` is not a field of this query, and is ignored.
         let query = try read("limit=7&size=large,small&size=large&heavy=1&wait=2s&tenant=shop")
         #expect(query.page == PageQuery(limit: 7))
         #expect(query.sizes == [OpenEnum(.large), OpenEnum(.small), OpenEnum(.large)])

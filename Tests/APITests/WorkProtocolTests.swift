@@ -15,7 +15,7 @@ import Workers
 
     private func item(_ state: WorkReport.State) throws -> WorkReport.Item {
         var report = try ReportRequest(checking: try #require(ReportRequest.example))
-        report.isLeaving = false
+        report.isLeaving = false  // A leaving worker cannot ask to start a run.
         report.runs[0].state = OpenEnum(state)
         return try #require(try WorkReport(report.value, tenant: "acme").items.first)
     }
@@ -56,6 +56,7 @@ import Workers
         answer.runs["ended"] = lease.handle(try item(.cancelled), from: worker, at: start).response
         answer.runs["refused"] = WorkResponse.refusal
         let view = try LeasesView(checking: answer.value)
+        // A field that the description lacks would be refused above, or be missing here.
         #expect(view.value == answer.value)
         #expect(view.instructions["killed"]?.graceMilliseconds == 10_000)
         #expect(view.instructions["ended"]?.isResultAccepted == true)

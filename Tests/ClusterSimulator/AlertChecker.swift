@@ -35,6 +35,9 @@ struct AlertChecker {
     private var jobsWithOverlapKills: Set<String> = []
     private var lastClaims: [ObjectKey: Int64] = [:]
 
+    /// Collects the ends of runs and which of them were retried, and then replays them in order.
+    ///
+    /// Only a run that no attempt follows begins or ends a failing period.
     init(_ alerting: Alerting) {
         self.alerting = alerting
         world = alerting.world
@@ -157,6 +160,7 @@ struct AlertChecker {
                 job.spec.selector.matches(name: node.name, tags: node.tags)
                     && (!job.spec.route.isFixed || job.spec.route == .node(node.name))
             }
+            // The kinds under which the job is listed and has not recovered.
             let open = [Incident.Kind.late, .noNode].filter {
                 list[.init($0, of: key)].map { $0.healthySince == nil } == true
             }
@@ -164,6 +168,7 @@ struct AlertChecker {
             // Allow the list 30 seconds to follow an edit or a claim.
             guard now - changed > .seconds(30) else { continue }
             let isSettled = now - (lastClaims[key] ?? 0) > .seconds(30)
+            // A start that has waited 15 minutes is listed as late; one more is allowed for that.
             if own.isEmpty, isSettled, let kind = open.first {
                 report("A1", key.name, at: now, "has no start that waits, and is listed as \(kind)")
             } else if hasNode, open.contains(.noNode) {
@@ -174,7 +179,8 @@ struct AlertChecker {
         }
     }
 
-    /// Whether the end of an incident is being sent at this moment.
+    /// Whether the end of an incident may still be on its way: the incident is still stored, or a
+    /// message about its subject was created in the last 30 seconds.
     private func isClosing(_ topic: Incident.Topic) -> Bool {
         world.storedIncidents.contains { $0.topic == topic }
             || world.recoveredState.messages.contains {
@@ -265,6 +271,7 @@ struct AlertChecker {
         }
         for (_, told) in counts.sorted(by: { $0.key < $1.key }) {
             let first = told[0]
+            // A notifier counts if it started in this hour or in one next to it.
             let newNotifiers = alerting.notifierStarts.count {
                 abs($0 / .hours(1) - hour(first.message.created)) <= 1
             }

@@ -53,9 +53,11 @@ final class Alerting {
         for (name, type) in Self.channels {
             add(.channel, name, ["type": .string(type), "to": "+1"])
         }
+        // Two policies cover the standard incidents: one alerts the hook and escalates to the
+        // phone, and the other alerts the chat.
         let kinds = Value.of(Incident.Kind.standard.map(\.rawValue))
         let escalation: Value = [["after": "15m", "channel": "phone"]]
-        // In a scenario with a `Judge`, `late_by` is that of the first channel's policy.
+        // A scenario with a `Judge` sets `late_by` explicitly, in both policies.
         let policy: Value =
             world.judge == nil ? ["when": kinds] : ["when": kinds, "late_by": "15m"]
         add(.policy, "tools", policy.with(["channel": .string(Self.hook), "escalate": escalation]))

@@ -22,6 +22,7 @@ extension Checker {
                 report("I8", history.name, instant, text)
                 continue
             }
+            // The run is legitimate if the schedule in force is due at exactly this millisecond.
             let time = instant.unixMilliseconds
             guard due(job.spec, of: history, after: time - 1, through: time).isEmpty else {
                 continue

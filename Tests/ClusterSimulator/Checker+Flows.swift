@@ -8,8 +8,9 @@ internal import Vocabulary
 extension Checker {
     /// One instant of one job, once nothing of it runs or waits.
     private struct End {
-        /// The last attempt at each part; none if it was passed over.
+        /// The state of the last attempt of each shard; empty if the job had no run.
         var states: [RunState] = []
+        /// When its last run was closed, or without a run, when the jobs that it needs had ended.
         var at: Int64 = 0
 
         func meets(_ wanted: RequiredOutcome) -> Bool {
@@ -38,6 +39,7 @@ extension Checker {
             report("F2", start.name.name, end, "\(start.key) still waits")
         }
         for instant in Set((rows[first.uid] ?? []).map(\.key.scheduledTime)).sorted() {
+            // `graph.order` lists upstream jobs first, so their ends are known when needed.
             var ends: [String: End] = [:]
             for name in graph.order {
                 guard let (uid, job) = graph.members[name] else { continue }
@@ -63,6 +65,7 @@ extension Checker {
                 // Killing a waiting retry turns a failure into a kill, which no run shows.
                 // A job that follows a failure may then have a skip instead of a run.
                 let isOwed = isMet && !(world.setup.has(.kills) && needs.values.contains(.failed))
+                // A job without a run needs a skip, and even that is wrong if a run was owed.
                 if runs.isEmpty,
                     isOwed || !model.skips(of: uid).contains(where: { $0.through == instant })
                 {

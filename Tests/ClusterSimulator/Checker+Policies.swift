@@ -17,6 +17,7 @@ extension Checker {
             let isGuessed = history.edits.contains {
                 $0.hasForgottenEra && skip.through <= $0.storeClock
             }
+            // The count must include every time that needed a verdict, and may include the others.
             if skip.count > 0, !isGuessed, !(owed...covered.count).contains(skip.count) {
                 let text = "\(skip) counts \(skip.count), there are \(owed) to \(covered.count)"
                 report("I10", history.name, skip.through, text)
@@ -56,6 +57,7 @@ extension Checker {
         case .history: return inspector.acceptedAt.isEmpty ? "no history was accepted" : nil
         case .misfire, .window, .limit, .store: break
         }
+        // The remaining reasons are for missed times: each needs its policy, and a cause of delay.
         if target.isPaused { return "it was paused then" }
         if reason == .limit, !specs.contains(where: \.catchesUpAll) { return "nothing limits it" }
         if reason == .store, !specs.contains(where: { $0.storeLoss == .skip }) {
@@ -216,6 +218,7 @@ extension Checker {
     /// clocks, or while it was itself absent.
     private func couldForesee(_ successor: Evidence.Start, on node: Int, since: Int64) -> Bool {
         let key = successor.key
+        // The successor was started by hand after the claim at `since`, give or take a second.
         let isAskedFor =
             inspector.manual.contains(RunKey(job: key.job, scheduledTime: key.scheduledTime))
             && world.time(of: key.scheduledTime) > since - 1_000

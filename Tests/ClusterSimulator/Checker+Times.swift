@@ -7,6 +7,7 @@ extension Checker {
     ///
     /// Each scheduled time has one delay, whatever was edited, and so cannot be due twice.
     func due(_ spec: JobSpec, of history: JobEvidence, after: Int64, through: Int64) -> [Int64] {
+        // A time before `after` may start within the range, so look back by the longest jitter.
         let longest = history.edits.map { $0.job?.spec.rules.jitter.milliseconds ?? 0 }.max() ?? 0
         return times(of: spec, after: after - longest, through: through)
             .filter { isAllowed($0, by: spec.rules) }
@@ -43,6 +44,7 @@ extension Checker {
         var rules = history.edits.first?.job?.spec.rules ?? spec.rules
         // For each former jitter: the start that it would give `time`, and when it ceased to apply.
         var earlier: [(start: Int64, through: Int64)] = []
+        // Follow the edits that changed the jitter, until `rules` has the one that delays `time`.
         for (before, edit) in zip(history.edits, history.edits.dropFirst()) {
             guard edit.job?.spec.rules.jitter != rules.jitter, let former = before.job?.spec,
                 let edited = edit.job?.spec.rules
@@ -54,6 +56,8 @@ extension Checker {
                 rules = edited
                 continue
             }
+            // `time` had passed at this edit and its delay had not. It starts only if the former
+            // schedule had it too.
             let isSameText = former.schedule == spec.schedule && former.timeZone == spec.timeZone
             if time <= editedAt, editedAt < delayed(by: rules), !isSameText,
                 times(of: former, after: time - 1, through: time).isEmpty

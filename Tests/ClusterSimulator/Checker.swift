@@ -60,11 +60,13 @@ struct Checker {
                 cursor: model.cursor(of: uid)
             )
             guard let last = history.edits.last, let first = history.edits.first else { continue }
+            // The checks below do not apply to jobs with flows, or to the chain of `Repairing`.
             let isRepaired = world.repairing?.graph?.members[last.key.name] != nil
             if last.job?.spec.needsFlows == true || isRepaired { continue }
             let targets = targets(of: history, from: first.createdAt)
             checkVerdicts(history, targets)
             checkOrigins(history, targets)
+            // These checks apply only to jobs that have not been deleted.
             if last.job != nil {
                 checkSkips(history, targets)
                 checkPunctuality(history, targets)
@@ -149,7 +151,7 @@ struct Checker {
     ) -> (from: Instant, to: Instant)? {
         guard index < edits.count, index > 0 else { return nil }
         let edit = edits[index]
-        // The store accepts claims up to 500 ms ahead of its clock.
+        // The store accepts claims up to 500 ms ahead of its clock. Each end gets 1 ms more.
         let latest = edit.storeClock.advanced(by: .milliseconds(501))
         return (
             min(edit.declaredAt, edit.storeClock).advanced(by: .milliseconds(-1)),
@@ -159,6 +161,7 @@ struct Checker {
 
     private func isAmbiguous(_ instant: Instant, _ edits: [Inspector.Edit]) -> Bool {
         edits.indices.contains { index in
+            // The job may have dropped a schedule that it still needed for earlier times.
             if edits[index].hasForgottenEra, instant <= edits[index].storeClock { return true }
             guard let span = ambiguousSpan(edits, index) else { return false }
             return span.from < instant && instant <= span.to
@@ -211,6 +214,7 @@ struct Checker {
         )
         for run in history.runs {
             if run.key.attempt > 1 {
+                // A retry must follow a closed, unsuccessful attempt, which a rollback may lose.
                 guard evidence.rollbacks == 0 else { continue }
                 let before = RunKey(
                     job: run.key.job,

@@ -96,6 +96,7 @@ package struct DiagnosisScenario {
         var members: [String: JobGraph.Member] = [:]
         for (name, spec) in specs { members[name] = (UID(name), Job(spec: spec)) }
         world.graph = try? JobGraph(members)
+        // The pool `db` has one slot. The pool `api` has nine, but allows one start a minute.
         world.setPool(to: 1)
         let api = ObjectKey(tenant: SimulatedMaster.tenant, kind: .pool, name: "api")
         let quota = RunQuota(running: hasQuota ? Self.quota : nil, starts: nil)
@@ -108,6 +109,7 @@ package struct DiagnosisScenario {
         )
         world.master = SimulatedMaster(world)
         world.master?.create(world.graph)
+        // `second` follows `first`, `cooled` has a schedule, and `backlog` gets backfills.
         return specs.keys.sorted().filter { !["second", "cooled", "backlog"].contains($0) }
     }
 
@@ -153,6 +155,7 @@ package struct DiagnosisScenario {
         if mistake == .slotsIgnored {
             members = members.map { member in modified(member) { $0.load = MemberLoad() } }
         }
+        // With this mistake, the pool `db` looks free if only a deleted job holds it.
         if mistake == .poolByDefinitions,
             !runs(inPool: "db").contains(where: { world.job($0.name) != nil })
         {
@@ -191,6 +194,8 @@ package struct DiagnosisScenario {
             }
             // A stale claim says nothing about why the start waits.
             if case .stale = answer { continue }
+            // Any true refusal passes, even one that the store did not give, and so does waiting
+            // for earlier times of the same backfill.
             if case .refused = wait.obstacle, isTrue(wait) { continue }
             if wait.obstacle == .earlierBackfill { continue }
             report("D1", wait, "was refused as \(answer)", &outcome)
@@ -251,7 +256,7 @@ package struct DiagnosisScenario {
             world.store.model.runs.filter { $0.name.name == job }
         }
         let name = start.name.name
-        // A node's last slot is for a job that has none of them.
+        // A job may take a node's last slot only if it has no run on that node.
         let hasSlot = world.nodes.contains { node in
             let hasRun = open.contains { $0.node == node.name && $0.name.name == name }
             return node.dispatch.openCount < world.setup.slots - (hasRun ? 1 : 0)

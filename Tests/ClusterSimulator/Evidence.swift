@@ -44,7 +44,7 @@ final class Evidence {
     private var startPlaces: [RunID: Int] = [:]
     var tasks: [RunID: SimulatedTask] = [:]
     private var tasksByHost: [Int: [SimulatedTask]] = [:]
-    /// The digest of what a node was about to run, and whether it was paused right before.
+    /// The digest of the job body that each run uses, and whether its node was stopped just before.
     var bodies: [RunID: (digest: Digest, isStopped: Bool)] = [:]
     /// Records that pruning took out.
     private(set) var archived: [RunRecord] = []
@@ -59,15 +59,15 @@ final class Evidence {
     /// Since when a node's clock has been so far off that the node must not claim runs.
     private var doubtfulSince: [Int: Int64] = [:]
 
-    // Counted, not forbidden.
+    // The following are statistics, and not violations.
     /// Executions that overlapped because the older one's node was cut off, stopped or dead.
     var unfencedOverlaps = 0
     /// Starts that a rolled-back store allowed once more before anybody could notice.
     var repeatsAfterRollback = 0
-    /// Claims of instants, and how many of them won anything; those of pending starts are not in
-    /// it.
+    /// The claims of scheduled times, and how many of them won anything.
     var claims = 0
     var wonClaims = 0
+    /// The claims that have only pending starts.
     var startClaims = 0
     var finishes = 0
     var renewals = 0
@@ -104,6 +104,7 @@ final class Evidence {
         world.inspector.started(start, on: node, world)
         startPlaces[grant.run] = starts.count
         starts.append(start)
+        // Add the start to the scenario's trace hash.
         world.mix(UInt64(bitPattern: grant.fence.rawValue) ^ UInt64(grant.key.attempt))
     }
 
@@ -112,6 +113,7 @@ final class Evidence {
         starts[place].endedAt = now
     }
 
+    /// Returns the tasks that are alive on `host`, and drops the others from its list.
     func living(on host: Int) -> [SimulatedTask] {
         let living = (tasksByHost[host] ?? []).filter(\.isAlive)
         tasksByHost[host] = living

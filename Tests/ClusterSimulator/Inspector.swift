@@ -56,11 +56,13 @@ struct Inspector {
     private(set) var claimed: [RunID: Claimed] = [:]
     private var runsOfKeys: [RunKey: RunID] = [:]
     private var startsOfKeys: [RunKey: RunID] = [:]
+    /// The number of starts of each scheduled time and shard, over all of its attempts.
     private var startsOfInstants: [RunKey: Int] = [:]
     private var startedRuns: Set<RunID> = []
     private(set) var edits: [UID: [Edit]] = [:]
     private(set) var moves: [UID: [Move]] = [:]
     private(set) var manual: Set<RunKey> = []
+    /// When each request that has won something was decided.
     private var wonRequests: [RequestID: Int64] = [:]
     private var fences: [UID: FencingToken] = [:]
     private var cursors: [UID: Instant] = [:]
@@ -101,10 +103,11 @@ struct Inspector {
         beats[session] = (beats[session] ?? []).suffix(20) + [world.now]
     }
 
-    /// A session may only be declared dead that has not moved for 1.2 terms of the fastest clock.
+    /// Checks that the session was silent for 1.2 terms, as measured by the fastest clock.
     mutating func expired(_ session: SessionID, observed beat: Beat, _ world: World) {
         let silence = world.now - (beats[session]?.last ?? 0)
-        // The fastest clock needs over 0.8 of the true time; 50 ms are a margin.
+        // On that clock, 1.2 terms take more than 0.8 times as long in true time; 50 ms are a
+        // margin. A session whose process is known to be gone may be expired at once.
         let shortestSilence = world.setup.term * 12 / 10 * 8 / 10 - 50
         let isGone = world.store.model.sessions.first { $0.id == session }?.isGone == true
         if silence < shortestSilence, !isGone {
@@ -112,6 +115,7 @@ struct Inspector {
         }
     }
 
+    /// Records the runs that the store has closed as lost because their node closed `session`.
     mutating func ended(_ session: SessionID, _ world: World) {
         for (run, claim) in claimed where claim.record.session == session && claim.state.isOpen {
             if let record = world.store.model.run(run), record.state == .lost {
@@ -297,6 +301,7 @@ struct Inspector {
                 report("I6", name, "finished under \(completion.fence)", world)
             }
             guard claim.state.isOpen else {
+                // Only a run that was taken over as lost may change, to its own node's report.
                 if claim.isTakenOver, claim.state == .lost {
                     claimed[completion.run]?.state = completion.state
                 } else if claim.state != completion.state {
@@ -312,6 +317,7 @@ struct Inspector {
 
     /// A success that is reported after a takeover is recorded, and is not repeated afterwards.
     private func checkLate(_ success: Completion, _ world: World) {
+        // Runs that were closed by the acceptance of a restored store are exempt.
         guard let run = world.store.model.run(success.run), run.ending.reason != StoreHistory.reason
         else { return }
         let isRepeated = world.store.model.waiting.contains { $0.cause == .nodeLoss(of: run.id) }
@@ -338,6 +344,7 @@ struct Inspector {
         if hasBegun { report("I22", run.name.name, "\(run.key) began, and was given back", world) }
         let isWanted =
             current(run.key.job)?.job != nil && world.store.model.run(run.id)?.kill == nil
+        // A returned run needs a new start, unless it was deleted or killed, or skips late starts.
         if isWanted, !wantsNoLateStart, outcome == .recorded(retry: nil) {
             report("I22", run.name.name, "\(run.key) was given back to nobody", world)
         }
@@ -394,6 +401,8 @@ struct Inspector {
         if let body, body.digest != claim.digest {
             report("I15", start.name, "a body was run that is not the store's", world)
         }
+        // I7 is not checked if the node was paused right after its own check, if an operator has
+        // ended the session, or if a rollback has lost the claim.
         guard body?.isStopped != true, let session = start.session,
             !endedByOperator.contains(session), !claim.isForgotten
         else { return }
@@ -430,9 +439,10 @@ struct Inspector {
 
     // MARK: A store that went back
 
-    /// The store is as it was at `time`: what it has forgotten is put aside.
+    /// Resets the tracked state to that of a store that was rolled back to `time`.
     ///
-    /// `isSilent`: None of the lost writes had been acknowledged.
+    /// With `isSilent`, none of the lost writes had been acknowledged, so the rollback is not
+    /// counted, and its lost claims excuse no repeated start.
     mutating func rolledBack(to time: Int64, isSilent: Bool, _ world: World) {
         if !isSilent { world.evidence.rollbacks += 1 }
         let model = world.store.model

@@ -58,6 +58,7 @@ final class Judge {
         world.master = SimulatedMaster(world)
         world.master?.create(world.graph)
         world.after(Self.period, "judge") { [unowned self] in
+            // A backlog of long runs makes starts wait legitimately; the judge does not time them.
             for _ in 1...6 {
                 for name in ["queued", "pooled"] { self.world.master?.startByHand(name) }
             }
@@ -81,6 +82,9 @@ final class Judge {
         order.name.name == Work.retried.rawValue && order.grant.key.attempt == 1
     }
 
+    /// Counts the work of `order` as done, and notes what becomes due as a result.
+    ///
+    /// A retried job is done with its second attempt, and a sharded one with both shards.
     func taskBegan(_ order: RunOrder) {
         // The follower is due when the 1 s task of "first" ends. A retry is due after the 1 s
         // task that fails, and 1 s of backoff.

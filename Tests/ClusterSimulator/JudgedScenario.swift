@@ -59,6 +59,7 @@ package struct JudgedScenario {
             if fault == nil, !(problems + alerts).isEmpty {
                 report("J3", "all is well; listed: \(problems), alerts: \(alerts)")
             }
+            // The repair is at `length`. From two minutes later, the run ends once all is clear.
             guard world.now > world.setup.length + .minutes(2) else { continue }
             if (overdue + problems + alerts).isEmpty { break }
             if world.now > world.setup.length + .minutes(15) {
@@ -81,7 +82,7 @@ package struct JudgedScenario {
         world.after(world.setup.length, "repair") { [unowned world] in world.fault = nil }
     }
 
-    /// What `rota status` would list.
+    /// What `rota status` would list, without recovered incidents unless they are flapping.
     private var problems: [String] {
         let notifier = NotifierRecord(world.store.model.ledger[MessageKeys.notifier])
         return world.storedIncidents.filter {

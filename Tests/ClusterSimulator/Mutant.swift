@@ -6,7 +6,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case cursorNotCompared = "cursor-not-compared"
     /// Instants are claimed if there is no record of them, and records are pruned.
     case recordsInsteadOfCursor = "records-instead-of-cursor"
-    /// Trust runs from when the answer came.
+    /// A node trusts its session from the time of the store's response, not of its own request.
     case trustFromAnswer = "trust-from-answer"
     /// A session is expired although its beat moved on.
     case expireWithoutBeat = "expire-without-beat"
@@ -18,9 +18,9 @@ package enum Mutant: String, CaseIterable, Sendable {
     case newIDForUnknown = "new-id-for-unknown"
     /// A claim of unknown outcome counts as refused.
     case unknownIsRefused = "unknown-is-refused"
-    /// What became of an unknown claim is read, not asked for by the same claim.
+    /// The outcome of an unanswered claim is looked up, instead of resending the claim.
     case unknownIsRead = "unknown-is-read"
-    /// An edit forgets what the job said before.
+    /// An edit drops the job's eras, which record its earlier schedules.
     case editWithoutEras = "edit-without-eras"
     /// A master stamps edits with its own clock, whatever the others' say.
     case masterClockBelieved = "master-clock-believed"
@@ -38,7 +38,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     case zonesDiffer = "zones-differ"
     /// An edit does not wait for the store's confirmation, so stale claims still succeed.
     case staleRevisionTaken = "stale-revision-taken"
-    /// A node runs the body it has, whatever the grant names.
+    /// A node runs its copy of a job even if that differs from the one that the grant names.
     case bodyNotCompared = "body-not-compared"
     /// The session is not looked at in the claim.
     case deadSessionClaims = "dead-session-claims"
@@ -52,9 +52,9 @@ package enum Mutant: String, CaseIterable, Sendable {
     case silentSkip = "silent-skip"
     /// Nobody gives the runs of a dead session their verdict.
     case noTakeover = "no-takeover"
-    /// The follow-up of an end is a separate write, by a process that may die in between.
+    /// A follower's start is written apart from its upstream run's end, and so can be lost.
     case followUpApart = "follow-up-apart"
-    /// The end of a part counts for two.
+    /// The end of one shard also counts another open shard as succeeded.
     case partCountedTwice = "part-counted-twice"
     /// A node checks that a pool has room, and claims afterwards.
     case poolCheckedBefore = "pool-checked-before"

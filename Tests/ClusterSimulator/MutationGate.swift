@@ -59,7 +59,7 @@ package enum MutationGate {
         }
     }
 
-    /// A seed that finds `mutant`; `nil`: none of `limit` does.
+    /// Returns a seed that detects `mutant`, or `nil` if none up to `limit` does.
     ///
     /// Seeds are tried from 1 upwards, except that `first` comes before all others.
     package static func find(
@@ -73,12 +73,13 @@ package enum MutationGate {
             let plain = needed.contains(.alerts) ? .withAlerts(seed: seed) : Scenario(seed: seed)
             // These mutants show in outages, where most other faults would excuse what they do.
             let needsNoOtherFault = mutant == .outageEndsNone || needed.contains(.outages)
+            // These faults are used only if the mutant needs them, even if the seed draws them.
             let leftOut: [Trouble] = [.blackout, .flows, .quickRetries]
             let drawn = needsNoOtherFault ? [] : plain.troubles.filter { !leftOut.contains($0) }
             let troubles = Trouble.allCases.filter { drawn.contains($0) || needed.contains($0) }
             let outcome = Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: 1).run()
             guard let violation = outcome.violations.first else { continue }
-            // It must be the mistake that was noticed, and nothing else.
+            // The violation counts only if the same scenario passes without the mutant.
             let sound = Scenario(seed: seed, troubles: troubles, hours: 1).run(
                 until: outcome.milliseconds
             )

@@ -6,7 +6,7 @@ struct Network {
     var cutFromStore: Set<Int> = []
     /// Nodes that cannot reach the other nodes, nor the master.
     var cutFromPeers: Set<Int> = []
-    /// In percent of notes and changes.
+    /// The percentages of messages between members that are lost, and that arrive twice.
     var loss = 0
     var duplication = 0
     /// The longest a note takes, in milliseconds.
@@ -38,7 +38,7 @@ extension World {
         for node in nodes where node.isUp { announceMembers(to: node) }
     }
 
-    /// If most clocks are wrong in the same way, no node can know which is right.
+    /// Records whether most clocks are wrong in the same way, which counts as a fault of all nodes.
     private func judgeClocks() {
         let errors = nodes.filter { node in
             node.isUp && !node.isFrozen && !network.cutFromPeers.contains(node.index)

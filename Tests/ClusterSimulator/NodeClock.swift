@@ -10,7 +10,9 @@ struct NodeClock {
     private(set) var wallOffset: Int64 = 0
     /// How much faster the wall goes, in parts per million.
     private(set) var wallDrift: Int64 = 0
+    /// The true time from which the drift accumulates.
     private var wallAnchor: Int64 = 0
+    /// The true time at which the boot clock showed `bootBase`.
     private var bootAnchor: Int64 = 0
     private var bootBase: Int64
     /// How fast the boot clock goes: 1 is true.

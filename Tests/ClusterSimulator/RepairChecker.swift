@@ -68,9 +68,11 @@ struct RepairChecker {
 
     private func lastAttempts(_ step: Step) -> LastAttempts? {
         guard let all = attempts[step], let newest = all.last else { return nil }
+        // An outcome that was marked replaces all earlier attempts, of every shard.
         guard !newest.record.values.isMarkedOutcome else {
             return LastAttempts(states: [newest.record.state], newest: newest, endedAt: newest.at)
         }
+        // Keep the last claim of each shard. A late success counts instead of the recorded state.
         let claims = all.compactMap { world.inspector.claimed[$0.record.id] }
         let last = Dictionary(claims.map { ($0.record.key.shard.index, $0) }) { $1 }.values
         return LastAttempts(
@@ -125,6 +127,7 @@ struct RepairChecker {
         if let other = ahead.first(where: { $0 != step.instant }) {
             report("R2", step, "it begins while \(other) is in the chain")
         }
+        // A retry continues an existing scheduled time, so it must never be a first attempt.
         if case .manual = run.cause, run.key.attempt == 1, step.job == Repairing.first {
             report("R3", step, "a retry has an instant of its own")
         }
@@ -159,7 +162,8 @@ struct RepairChecker {
     func finish(_ graph: JobGraph) {
         let (open, waiting) = work(in: graph)
         let busy = Set(open.map(\.instant) + waiting.map(\.key.scheduledTime))
-        // With `.narrow`, nodes take few runs at a time, so a long wait is no violation.
+        // Report a start that has been due for three minutes in which nothing was claimed. With
+        // `.narrow`, nodes take few runs at a time, so a long wait is no violation.
         if let pendingStart = waiting.first, open.isEmpty, world.now - lastClaim > .minutes(3),
             pendingStart.notBefore.duration(to: world.instant(world.now)) > .seconds(180),
             !world.setup.has(.narrow)
@@ -177,6 +181,7 @@ struct RepairChecker {
     /// (R4).
     private func finish(_ step: Step, in graph: JobGraph) {
         guard let (uid, job) = graph.members[step.job] else { return }
+        // `began` is when this step last began, and `since` when the last of its needs ended.
         let began = attempts[step]?.last?.at ?? .min
         if backfills[step.instant] != nil, step.job == Repairing.first, began == .min {
             report("R3", step, "its backfill has not run")
@@ -220,7 +225,7 @@ struct RepairChecker {
         }
     }
 
-    /// Whether anything further up has been ordered or has run since then.
+    /// Whether a job earlier in the chain was ordered to run again, or has run, after `time`.
     private func isReopened(_ step: Step, since time: Int64, in graph: JobGraph) -> Bool {
         graph.order.prefix { $0 != step.job }.contains { name in
             let before = Step(job: name, instant: step.instant)

@@ -51,6 +51,7 @@ final class Repairing {
         behaviour.longest = world.pick([2_000, 20_000])
         behaviour.failsInPercent = world.pick([0, 10, 30])
         var task = ShellTask(command: behaviour.command)
+        // The task receives the stamp of each step whose success it needs, as an input.
         for (need, end) in needs where end == .succeeded {
             task.environment["OF_\(need)"] =
                 "{{\(InputName.result(Self.stamp, of: "step-\(need)"))}}"

@@ -71,6 +71,7 @@ package struct Scenario: Sendable {
         var drawn = Trouble.allCases.filter { trouble in
             !isAddedLater(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
+        // These are drawn from hashes of the seed instead; the constants only keep them apart.
         if SeededGenerator.mixed(seed ^ 0x3A57_E4C1) % 4 == 0 { drawn.append(.masterClock) }
         if SeededGenerator.mixed(seed ^ 0xF10E) % 3 == 0 { drawn.append(.flows) }
         if SeededGenerator.mixed(seed ^ 0x9E7A) % 4 == 0 { drawn.append(.quickRetries) }
@@ -146,6 +147,7 @@ package struct Scenario: Sendable {
         let pause: ClosedRange<Int64> =
             setup.has(.edits) ? .seconds(1)...Int64.seconds(20) : .seconds(20)...Int64.minutes(8)
         world.keepBusy(every: pause, until: setup.length)
+        // Run ten minutes at a time, so that alerts are checked and a violation ends the run early.
         var step: Int64 = 0
         while step < setup.length, world.evidence.violations.isEmpty {
             step = min(setup.length, step + .minutes(10))
@@ -194,7 +196,7 @@ package struct Scenario: Sendable {
         }
         let job = world.inspector.edits.values.first { $0.last?.key.name == first.subject }
         var words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
-        // The trace of a repair covers its scheduled time in all jobs.
+        // Violations of repairs (R1, R2, …) begin "at TIME"; follow that time through all jobs.
         if first.invariant.hasPrefix("R") { words = [String(first.text.split(separator: " ")[1])] }
         // Whether a line names one of `words`, ignoring its sender (" from n…") and a leading
         // "WORD starts".

@@ -57,7 +57,7 @@ final class SimulatedMaster {
         put(graph, expecting: (graph?.members ?? [:]).mapValues { _ in .absent })
     }
 
-    /// Commits those jobs of a graph that are `expected`.
+    /// Commits the jobs of `graph` that `expected` names, each with its expectation.
     func put(_ graph: JobGraph?, expecting expected: [String: EditExpectation]) {
         let members = (graph?.members ?? [:]).sorted { $0.key < $1.key }
         let edits = members.compactMap { name, member -> ObjectEdit? in
@@ -85,7 +85,9 @@ final class SimulatedMaster {
             .advanced(by: world.mutant == .masterClockBelieved ? .zero : correction)
     }
 
-    /// Whether most clocks, counting this one, are within 450 ms of true time, as an edit needs.
+    /// Whether most clocks, counting this one, are within 450 ms of true time.
+    ///
+    /// Otherwise ``moment`` could be wrong, so the simulated user makes no edit.
     private var isTimeKnown: Bool {
         let errors =
             world.nodes.filter(\.isUp).map { $0.clock.error(at: world.now) }
@@ -145,6 +147,7 @@ final class SimulatedMaster {
         send(edits, request(), declaredAt, tries: 12)
     }
 
+    /// Commits `edits` and sends the batch to the nodes; retries each second if the store is away.
     private func send(
         _ edits: [ObjectEdit],
         _ id: RequestID,

@@ -39,6 +39,8 @@ extension SimulatedNode {
 
     /// Returns an error if `mark` shows that the store has lost history, and else saves what was
     /// seen.
+    ///
+    /// `writes` is the number of writes that the request which returned `mark` made itself.
     private func verifyHistory(
         _ mark: HistoryCheckpoint,
         since view: HistoryWitness.View,
@@ -83,6 +85,7 @@ extension SimulatedNode {
         case (.failed(let error), _) where error.isConnectivityFailure:
             witness.requireCheck()
         case (.renewal(let renewal), _):
+            // The inspector checks this node's later claims against the highest count it was told.
             let epoch = renewal.head.revision.epoch
             let before = highestWriteCount.epoch == epoch ? highestWriteCount.writes : 0
             highestWriteCount = (epoch, max(before, renewal.writes))
@@ -95,6 +98,7 @@ extension SimulatedNode {
             // The renewal is itself one write, which must not mask a lost one.
             if let error = verifyHistory(mark, since: view, after: 1) { return .failed(error) }
         case (.outcomes(let outcomes), .claim(_, let id, _)):
+            // A won claim is a write, which the witness counts so that its loss would be detected.
             let hasWon = outcomes.contains {
                 if case .won = $0 { true } else { false }
             }

@@ -189,7 +189,8 @@ extension SimulatedNode {
     /// Reacts to a change in the store's counters of edits, pending starts or kills.
     func handlePulse(_ pulse: StorePulse) {
         if pulse.head != disk.position {
-            // Three members read at once, and the others give gossip a second.
+            // The first three nodes read the store at once. The others wait a second, in case
+            // gossip brings them the change.
             let isTailer = index < 3
             world.after(isTailer ? 1 : 1_000, on: self, "tail") { [unowned self] in
                 if disk.position != pulse.head { catchUp() }
@@ -220,7 +221,9 @@ extension SimulatedNode {
         }
     }
 
-    /// The node's clock may change its rate meanwhile; a real timer never rings early.
+    /// Wakes the machine at `alarm`, and never earlier, like a real timer.
+    ///
+    /// The node's clock may change its rate meanwhile, so an early wake-up is scheduled again.
     private func wakeStartWatch(at alarm: MonotonicInstant) {
         world.after(max(1, delay(until: alarm)), on: self, "trigger") { [unowned self] in
             if monotonic < alarm {
@@ -238,6 +241,7 @@ extension JobPage {
         self.init(outlines: [], rows: [], total: entries.count, isFirst: true, isLast: true)
         var places: [JobOutline: Int] = [:]
         for entry in entries {
+            // A uid that is not 32 hexadecimal digits does not fit into a row.
             guard let uid = UIDBits(entry.uid) else {
                 others.append(entry)
                 continue

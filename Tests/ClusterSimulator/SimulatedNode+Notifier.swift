@@ -14,6 +14,7 @@ import API
 
 extension SimulatedNode {
     func beginNotifier() {
+        // The closure gives every time zone an offset of 0 from UTC.
         notifier = NotifierMachine(name, instanceID: "\(name).\(life)", at: monotonic) { _, _ in 0 }
         notifierWake = nil
         sendToNotifier(.woke(world.gossipMembers, world.alerting?.rules))
@@ -77,6 +78,7 @@ extension SimulatedNode {
         let message = delivery.message
         // This is scheduled before the crash point below, so that a crash there drops it.
         world.after(world.draw(1...20), on: self, "deliver") { [unowned self] in
+            // A late delivery is not sent; its result is "too late". `wait` is the response time.
             let isLate = delivery.deadline.map { $0 < monotonic } == true
             let (attempt, wait) =
                 if !isLate || world.mutant == .deadlineIgnored, let alerting = world.alerting {
@@ -156,6 +158,7 @@ extension World {
                 at: batch.at
             )
         }
+        // The rest is read only in a round that includes a scan.
         guard let incidents = request.scanned else { return input }
         var snapshot = ScanSnapshot()
         for incident in incidents {
@@ -167,6 +170,7 @@ extension World {
         }
         let starts = waitingStarts
         if judge != nil {
+            // As on a real node, a self-check is reported once it has failed twice in a row.
             input.failedChecks = nodes.filter { $0.isUp && $0.failedSelfChecks > 1 }.map {
                 FailedCheck(of: $0.name, check: .background, reason: .relaying("a call fails"))
             }

@@ -46,6 +46,7 @@ extension SimulatedNode {
         }
     }
 
+    /// After `delay` and then every 250 ms, ends the tasks of `trust` that have no time left.
     private func checkOutage(_ trust: SessionTrust, _ rule: OutageRule, in delay: Int64) {
         afterWaitingExits(delay, "outage") { [unowned self] in
             guard runnerTrust == trust, !runs.isEmpty else { return }
@@ -79,7 +80,8 @@ extension SimulatedNode {
             world.setup.hasTrueClocks, world.evidence.rollbacks == 0,
             let cron = spec.schedule.flatMap({ SlowCron($0, zone: spec.timeZone) })
         else { return }
-        // Half a term between TERM and KILL, the margin, and the error of the clock.
+        // The next run counts as due soon within half a term (from TERM to KILL), plus 3 s for
+        // the margin and the error of the clock.
         let soon = world.instant(world.now + world.setup.term / 2 + 3_000).unixMilliseconds
         let isDueSoon = !cron.due(after: key.scheduledTime.unixMilliseconds, through: soon).isEmpty
         // A start may be pending if the job had one at the last update, or there was no update.
@@ -94,6 +96,7 @@ extension SimulatedNode {
         world.evidence.report("I24", at: world.now, order.name.name, text)
     }
 
+    /// Whether a job downstream would start; a follower that does not start counts as skipped.
     private func startsAnotherJob(_ name: String, endingAs state: RunState) -> Bool {
         (world.graph?.members ?? [:]).contains { follower, member in
             guard let end = member.job.spec.flow.after[name] else { return false }

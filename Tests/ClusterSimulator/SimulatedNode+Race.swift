@@ -165,6 +165,7 @@ extension SimulatedNode {
     // MARK: Claims
 
     private func claim(_ id: RequestID, _ items: [ClaimItem], _ session: SessionID) {
+        // Without a mutant, this only records the claim, sends it, and may inject a fault.
         if world.mutant == .onlyFirstClaims, !items.allSatisfy(isRankedFirst) {
             return handle(.failed(id, isUnknown: false))
         }
@@ -281,7 +282,7 @@ extension SimulatedNode {
     // MARK: Starting
 
     private func start(_ order: RunOrder, digest: Digest) {
-        // Another loop than the dispatcher's starts it.
+        // Another loop than the dispatcher's starts the run, so it is a separate event here.
         mayCrashOrFreeze(.afterClaimBeforeSpawn)
         let decidedAt = world.now
         world.after(0, on: self, "launch") { [unowned self] in
@@ -335,6 +336,7 @@ extension SimulatedNode {
         world.after(delay, on: self, "flush") { [unowned self] in
             guard let session = completions.first?.session else { return }
             mayCrashOrFreeze(.beforeFlush)
+            // A separate event is dropped if the node has just crashed, and waits if it is paused.
             world.after(0, on: self, "flush") { [unowned self] in deliver(session) }
         }
     }

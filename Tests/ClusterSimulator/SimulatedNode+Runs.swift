@@ -41,6 +41,7 @@ extension SimulatedNode {
             switch action {
             case .start: launch(run)
             case .end(let signal):
+                // Record when and why the task was first signalled, for the invariants.
                 if let task = runs[run]?.task, task.stoppedAt == nil {
                     task.stoppedAt = world.now
                     if case .sessionLost = event { task.wasStoppedInOutage = true }
@@ -102,6 +103,7 @@ final class SimulatedTask {
     unowned let world: World
     let run: RunID
     let host: Int
+    /// The node's boot and process counters when the task started.
     let boot: Int
     let life: Int
     let fails: Bool
@@ -171,6 +173,7 @@ final class SimulatedTask {
         hasDiedOfSignal = ownEnd == nil
         world.evidence.taskEnded(run, at: world.now)
         let node = world.nodes[host]
+        // Only the process that started the task hears of its end.
         guard node.isUp, node.life == life else { return }
         world.after(0, on: node, "ended") { [unowned node, run] in
             node.handle(.outputClosed, for: run)
@@ -214,6 +217,7 @@ struct TaskBehaviour {
             failsInPercent = 100
         }
         guard case .shell(let task) = spec.task, case .line(let line) = task.form else { return }
+        // The line has the form that `command` writes.
         let numbers = line.split(separator: " ").dropFirst().compactMap { Int64($0) }
         guard numbers.count >= 4 else { return }
         (shortest, longest) = (numbers[0], numbers[1])

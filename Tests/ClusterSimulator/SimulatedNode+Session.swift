@@ -38,6 +38,8 @@ extension SimulatedNode {
     }
 
     private func openSession() {
+        // `sentAt` goes to the machine. `sent` sets `trustDeadline`, against which the checks
+        // verify the machine independently.
         let (sentAt, sent) = (monotonic, clock.boot(at: world.now))
         let identity = NodeIdentity(
             name: name,
@@ -143,6 +145,7 @@ extension SimulatedNode {
                 for run in open { handle(.sessionLost(grace: grace), for: run) }
             }
         }
+        // The disk keeps the last session even after it is lost.
         disk.session = session ?? disk.session
         rely(on: session, until: sessions.tasksTrustedUntil ?? until)
         handle(.trusted(session, until: until))

@@ -28,6 +28,7 @@ extension SimulatedNode {
 
     /// Sends an end until the store answers; meanwhile, other ends of the same run are dropped.
     func finish(_ end: TimerEnd, of job: UID, isRepeated: Bool = false) {
+        // `timerEnds` has the runs whose end is being sent; only a resend passes for those.
         guard timerEnds.insert(end.completion.run).inserted || isRepeated else { return }
         ask(isWriting: true) { [unowned world] () throws(StoreError) in
             try world.store.model.execute(
@@ -113,6 +114,7 @@ extension SimulatedNode {
         _ work: @escaping () throws(StoreError) -> Answer,
         then: @escaping (Answer?, _ isUnknown: Bool) -> Void
     ) {
+        // The store sets `answer` when it runs `work`, but its reply may still be a failure.
         var answer: Answer?
         ask(.work(isWriting: isWriting) { () throws(StoreError) in answer = try work() }) { reply in
             guard case .failed(let error) = reply else { return then(answer, false) }

@@ -44,7 +44,7 @@ final class SimulatedNode {
     }
 
     static let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
-    /// For the mutant `zonesDiffer`: Berlin has the rules of Moscow.
+    /// For the mutant (a deliberate bug) `zonesDiffer`: Berlin has the rules of Moscow.
     static let otherZones = ZoneCatalog { name in
         ZoneInfoFiles.bytes(named: name == "Europe/Berlin" ? "Europe/Moscow" : name)
     }
@@ -61,6 +61,7 @@ final class SimulatedNode {
     /// Counts boots of the machine.
     var boot = 1
     var frozenUntil: Int64 = 0
+    /// The events that came while the process was frozen, to be handled in order afterwards.
     var inbox: [World.Entry] = []
     var isLeaving = false
     var isPulsePlanned = false
@@ -87,6 +88,7 @@ final class SimulatedNode {
     var known: [UID: JobDefinition] = [:]
     /// The run that a mutant has started although the core refused it.
     var startedAnyway: RunOrder?
+    /// The simulated time of the next planned wake-up for dispatching.
     var wakeAt: Int64?
     var lastPulse: StorePulse?
     var startWatch = PendingStartMachine()
@@ -118,6 +120,7 @@ final class SimulatedNode {
     var absences: [Evidence.TimeSpan] = []
     var runs: [RunID: Active] = [:]
     var finished: Set<RunID> = []
+    /// Kill orders that arrived before their run began here.
     var earlyKills: [RunID: KillOrder] = [:]
     var completions: [(session: SessionID, completion: Completion)] = []
     /// Runs of timers whose ends are on their way.
@@ -193,8 +196,10 @@ final class SimulatedNode {
         }
     }
 
+    /// Resets the in-memory state for a new process, which starts from what is in `disk`.
     private func forgetProcess() {
         var settings = SessionSettings.scaled(to: world.setup.term)
+        // Tasks go on during an outage of the store only if that store is a server.
         settings.extendsInOutages = !world.setup.isOnOneHost && world.mutant != .outageNotExtended
         sessions = SessionMachine(
             settings: settings,
@@ -320,6 +325,7 @@ final class SimulatedNode {
         }
         world.logLine("\(name): \(point.rawValue)")
         let term = world.setup.term
+        // One in three faults is a crash. Either kind lasts up to two session terms.
         let crashes = world.draw(0...2) == 0
         let length = world.draw((crashes ? 500 : 100)...term * 2)
         // As after any other fault, the time to recover begins when the node is back.

@@ -31,6 +31,7 @@ struct SlowCron {
         }
         let hasSeconds = words.count == 6
         if !hasSeconds { words.insert("0", at: 0) }
+        // Only the time fields are supported; the day, month and weekday must be `*`.
         guard words.count == 6, words[3...].allSatisfy({ $0 == "*" }),
             let seconds = Self.values(words[0], below: 60),
             let minutes = Self.values(words[1], below: 60),
@@ -45,6 +46,7 @@ struct SlowCron {
         )
     }
 
+    /// The values that a field such as `1,10-20/5` or `*/15` selects; `nil` if it is malformed.
     private static func values(_ word: String, below end: Int64) -> Set<Int64>? {
         var values: Set<Int64> = []
         for item in word.split(separator: ",") {
@@ -98,6 +100,8 @@ struct SlowCron {
         func selects(_ wall: Int64) -> Bool {
             minutes.contains(wall % 60) && hours.contains(wall / 60 % 24)
         }
+        // `minute` counts UTC minutes since 1970. `wall` is what the local clock shows then, and
+        // `before` what it showed one minute earlier.
         let wall = minute + zone.offset(at: minute)
         let before = minute - 1 + zone.offset(at: minute - 1)
         let gap = clockChanges.gap ?? (followsClock ? .skip : .next)

@@ -10,7 +10,7 @@ enum SlowZone: String, CaseIterable {
 
     var name: String { rawValue }
 
-    /// The minutes that the wall is ahead of UTC at a minute since 1970.
+    /// The minutes that local time is ahead of UTC, at a minute since 1970.
     func offset(at minute: Int64) -> Int64 {
         switch self {
         case .utc: return 0
@@ -33,6 +33,9 @@ enum SlowZone: String, CaseIterable {
         }
     }
 
+    // Each change is its day times 1,440 minutes, plus the time of day, minus the UTC offset
+    // before the change if that time is local.
+    //
     // Last Sunday of March and of October, at 01:00 UTC.
     private static let berlinChanges = Changes(
         begins: years.map { lastSunday($0, 3) * 1_440 + 60 },

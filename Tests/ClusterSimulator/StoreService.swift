@@ -134,7 +134,9 @@ extension World {
         let delay =
             isStraggler
             ? draw(100...setup.term * 3) : max(draw(store.latency), store.stalledUntil - now)
+        // The delay is recorded as a fault of the sender.
         if isStraggler { evidence.trouble(sender, from: now, to: now + delay + 1_000) }
+        // The sender gives up, but the request still arrives and may take effect.
         if delay > Self.callTimeout { fail(call, .unknown("no answer"), soon: false) }
         after(delay, "arrive") { [unowned self] in arrive(call) }
     }
@@ -195,6 +197,7 @@ extension World {
         if store.stalledUntil > now {
             return after(store.stalledUntil - now, "arrive") { [unowned self] in arrive(call) }
         }
+        // The pulse summarizes the store's state; if a write changes it, the nodes are notified.
         let before = call.request.isWriting ? store.model.pulse : nil
         let reply = serve(call.request, from: call.sender)
         if let before, store.model.pulse != before {

@@ -80,6 +80,7 @@ final class TimerClients {
         )
         replacement.replaces = true
         replacement.data.group = setting.data.group
+        // A follow-up is sent within about 20 ms of the due time, so that it races with the claim.
         let followUps: [TimerChange.Request?] = [nil, .cancel, .cancel, .set(replacement)]
         guard let request = world.pick(followUps) else { return }
         world.after(max(0, delay + world.draw(-20...20)), "timers") { [unowned self] in
@@ -103,6 +104,7 @@ final class TimerClients {
                 at: world.storeClock
             )
             if [.created, .replaced].contains(outcome?.responses.first?.result) {
+                // A replaced timer goes to the end of the order of acceptance.
                 unclaimed = unclaimed.filter { $0 != key } + [key]
             }
         }
@@ -132,7 +134,9 @@ final class TimerClients {
         world.evidence.report(rule, at: world.now, key.text, text)
     }
 
-    /// The store has granted these.
+    /// Checks the timers among `grants`, which the store has just made.
+    ///
+    /// The checks of time and rate are skipped if the fault `storeClock` makes that clock wrong.
     func claimed(_ grants: [Grant]) {
         for grant in grants {
             guard let key = grant.cause.timer else { continue }

@@ -10,7 +10,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case storeAway = "store-away"
     /// The store restarts: whatever is under way has an unknown outcome.
     case storeRestart = "store-restart"
-    /// What was not acknowledged yet is lost; what was, stays.
+    /// The store fails over, and may lose the writes that it has not acknowledged yet.
     case failover
     /// The store is rolled back to an earlier state, which an operator accepts later.
     case rollback
@@ -44,7 +44,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case rate
     /// Nodes learn of membership changes late.
     case members
-    /// A node's copy of a job is not the store's.
+    /// A node's copy of a job is changed to a body that the store does not have.
     case forgery
     /// Records are removed soon.
     case prune

@@ -8,6 +8,7 @@ internal import Vocabulary
 extension World {
     static let poolLimit = 2
 
+    /// The number of open runs that hold a place in the pool.
     var poolUse: Int {
         store.model.openRuns.count { graph?.members[$0.name.name]?.job.spec.flow.pool != nil }
     }
@@ -24,6 +25,7 @@ extension World {
             // precondition.
             if place == 0 || place == 7 { spec.schedule = "@every \(pick([3, 5, 10]))m" }
             if place > 0 {
+                // Each job follows one or two earlier ones, since both draws may pick the same.
                 for _ in 1...2 {
                     spec.flow.after[names[draw(0...place - 1)]] = pick([
                         .succeeded, .succeeded, .ended, .ended, .failed,

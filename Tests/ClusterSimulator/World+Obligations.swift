@@ -10,7 +10,7 @@ internal import Vocabulary
 import Manifests
 
 extension World {
-    /// What is past its time and not excused, by the product's rules.
+    /// The overdue work, by the product's rules: that of open runs, and unexcused waiting work.
     var obligations: [Obligation] {
         let cutoff = storeClock - Timings().obligationDelay
         let open = store.model.openRuns

@@ -37,6 +37,7 @@ extension World {
 
     /// `rules` with some of their fields changed.
     func edited(_ rules: ScheduleRules, at now: Instant) -> ScheduleRules {
+        // Half of the bounds are removed, and the others lie `seconds` from now.
         func bound(_ seconds: ClosedRange<Int64>) -> ScheduleBounds.Bound? {
             happens(50) ? nil : .instant(Instant(unixSeconds: now.unixSeconds + draw(seconds)))
         }

@@ -128,6 +128,7 @@ extension World {
         endedFor age: Duration
     ) throws(StoreError) -> StoreReply {
         guard mutant != .noTakeover else { return .lost([]) }
+        // The session ended `age` ago, so a run with a longer outage grace may still be going on.
         let spared = Set(store.model.openRuns.filter { $0.values.outageGrace > age }.map(\.id))
         let lost = try store.model.takeOver(
             dead,
@@ -227,6 +228,7 @@ extension World {
         return items
     }
 
+    /// Whether any time of `runs` has an open run or a skip; `true` if `runs` is empty.
     private func isRecorded(_ job: UID, _ runs: [PlannedRun], _ from: Instant) -> Bool {
         let wanted = Set(runs.map(\.scheduledTime))
         guard !wanted.isEmpty else { return true }
@@ -250,6 +252,7 @@ extension World {
             }
         }
         let sent = completions
+        // Two mutants replace the reported end with a plain loss of the session.
         for (index, end) in sent.enumerated() {
             let isLate = store.model.run(end.run)?.state == .lost
             let ignoresFailure = mutant == .lateFailureIgnored && isLate && end.state == .failed
@@ -280,7 +283,9 @@ extension World {
         return outcomes
     }
 
-    /// The success of a lost run counts in its chain while its repetition has not begun.
+    /// Tells the chain's checker of a lost run that reports success before its next attempt starts.
+    ///
+    /// Such a success takes the place of that attempt.
     private func noteIfLate(_ success: RunID) {
         guard let repairing, let run = store.model.run(success), run.state == .lost else { return }
         let key = run.key

@@ -14,7 +14,7 @@ final class World {
     struct Entry {
         /// −1: the world.
         let node: Int
-        /// The node's process that it is meant for.
+        /// The `life` of the node's process that it is meant for; a later process drops it.
         let life: Int
         let tag: StaticString
         let run: () -> Void
@@ -27,7 +27,7 @@ final class World {
     /// The instant at true time 0.
     let epoch: Instant
     var setup: Setup
-    let mutant: Mutant?
+    let mutant: Mutant?  // The bug that is injected on purpose, if any.
     /// What the nodes have stored about their peers.
     var peerLists: [SessionID: PeerList] = [:]
     /// The time during which the store is unavailable to all nodes, and nothing else is wrong.
@@ -38,6 +38,7 @@ final class World {
     /// A digest of everything that happened, and when.
     private(set) var trace: UInt64 = 0
     private var eventOrder = EventOrder()
+    /// The queued entries, at the places that `eventOrder` assigns and reuses.
     private var entrySlots: [Entry?] = []
 
     var nodes: [SimulatedNode] = []
@@ -88,6 +89,7 @@ final class World {
     func pick<Element>(_ list: [Element]) -> Element { list[draw(0...list.count - 1)] }
     /// Draws from `range`, with small values far more often than large ones.
     func skewed(_ range: ClosedRange<Int64>) -> Int64 {
+        // The upper bound is halved for as long as a coin toss says so.
         var high = range.upperBound
         while high > range.lowerBound * 2 + 1, draw(0...1) == 0 { high /= 2 }
         return draw(range.lowerBound...max(range.lowerBound, high))
@@ -139,6 +141,7 @@ final class World {
         guard entry.node >= 0 else { return perform(entry) }
         let node = nodes[entry.node]
         guard node.isUp, node.life == entry.life else { return }
+        // An entry waits while the node is paused, and behind those that are already waiting.
         guard !node.isFrozen, node.inbox.isEmpty else { return node.inbox.append(entry) }
         perform(entry)
     }

@@ -79,7 +79,7 @@ import Vocabulary
             "10-23",
             ["10-24T00:30 10-24T00:30", "10-25T00:30 10-25T00:30", "10-26T00:30 10-25T00:30"]
         ),
-        // New York goes back.
+        // New York goes back. Here too, the first `pay` is due before any `sync`, and has no run.
         ("10-30", ["11-01T00:30 10-31T01:30", "11-02T01:30 11-02T01:30"]),
     ])
     func `uses the newest scheduled time across each clock change`(day: String, pays: [String]) {

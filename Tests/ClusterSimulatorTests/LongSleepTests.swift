@@ -66,7 +66,7 @@ import Vocabulary
 
     private func spec(_ schedule: String, _ misfire: MisfirePolicy) -> JobSpec {
         var behaviour = TaskBehaviour()
-        behaviour.longest = 1_000
+        behaviour.longest = 1_000  // A task lasts at most one second.
         var spec = JobSpec(task: .shell(ShellTask(command: behaviour.command)), schedule: schedule)
         spec.misfire = misfire
         return spec
@@ -131,6 +131,7 @@ import Vocabulary
         master.create("slept", Job(spec: hourly), uid: uid)
         world.nodes[0].start()
         world.run(until: .minutes(5))
+        // The pause includes the scheduled time at hour 1, but not the one at hour 3.
         let pause = Pause(reason: "", since: instant(hour: 1), until: instant(hour: 3))
         master.edit("slept") { job, now in job.planning(pause, at: now) }
         world.run(until: .hours(1) + .minutes(5))

@@ -32,6 +32,7 @@ import Testing
         let outcome = Scenario(seed: 3, troubles: [], hours: 2).run()
         #expect(outcome.violations.isEmpty)
         #expect(outcome.starts > 100)
+        // A won claim is the one write; at most 20% more claims may be sent in vain.
         #expect(Double(outcome.claims) <= 1.2 * Double(outcome.wonClaims))
     }
 
@@ -52,6 +53,7 @@ import Testing
         #expect(outcome.violations.first == find.violation)
         #expect(scenario.command.hasPrefix("simulate-cluster --seed \(find.seed) --troubles "))
         #expect(scenario.command.hasSuffix(" --mutant cursor-not-compared --hours 1"))
+        // A timeline has at most 20 lines about the subject and 30 about the cluster.
         #expect((3...50).contains(outcome.timeline.count))
     }
 }

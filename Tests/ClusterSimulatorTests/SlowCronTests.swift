@@ -49,6 +49,7 @@ import Testing
         // In Berlin 02:00 to 03:00 comes twice on 2026-10-25; the first begins at 00:00Z.
         let midnight: Int64 = 1_792_886_400
         #expect(due("30 2 * * *", "Europe/Berlin", midnight, hours: 12) == [midnight + 1_800])
+        // `due` excludes its start, so begin a second earlier to include the first 02:00.
         #expect(
             due("*/30 2 * * *", "Europe/Berlin", midnight - 1, hours: 4)
                 == [0, 1_800, 3_600, 5_400].map { midnight + $0 }

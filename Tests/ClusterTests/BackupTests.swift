@@ -39,6 +39,7 @@ import Testing
         let named = ["big", "fits", "large"].filter { refused.err.contains("job \($0) of tenant") }
         #expect(named == ["big", "large"], "\(refused.err)")
         #expect(try await new.items(of: "job list").isEmpty)
+        // The cluster can still be backed up after the refusal.
         try await new.output(of: "cluster backup \(file).new")
 
         // A client of release 0.2.0 sends the pages unchecked.
@@ -46,7 +47,7 @@ import Testing
         let token = try String(contentsOfFile: new.path("token"), encoding: .utf8)
             .trimmingCharacters(in: .newlines)
         let restores = "POST /v1/cluster/restores"
-        // Begin a restore by hand, and take its id from the response.
+        // Begin a restore with the line after the file's title, and take the id from the response.
         let mark = try await new.ask(restores, at: "m1", String(pages[1]), token: token).text
         let id = try #require(mark.firstMatch(of: /[0-9a-f]{32}/)).output
         let largest = try #require(

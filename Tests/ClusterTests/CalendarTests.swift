@@ -33,6 +33,7 @@ import Testing
         let day = { (offset: Double) in
             ISO8601DateFormatter().string(from: Date().addingTimeInterval(offset)).prefix(10)
         }
+        // Freeze yesterday through tomorrow, so that passing midnight makes no difference.
         try await apply(cluster, calendar: "include: [\(day(-86_400))..\(day(86_400))]")
         let closed = Date()
         await eventually("some seconds are over") {
@@ -50,6 +51,7 @@ import Testing
         #expect(try await cluster.rota("calendar", "test", "freeze", String(day(0))).code == 0)
         let explained = try await cluster.rota("job", "explain", "tick")
         #expect(explained.out.contains("not on freeze"), "\(explained.out)\(explained.err)")
+        // An export applies without changes, for which `--plan` exits with 0.
         let exported = try await cluster.rota("export")
         let same = try await cluster.rota("apply", "-f", "-", "--plan", input: exported.out)
         #expect(same.code == 0, "\(same.out)\(same.err)")

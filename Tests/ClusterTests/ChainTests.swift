@@ -37,6 +37,7 @@ import Testing
         #expect(
             try await cluster.output(of: "why ask").contains("waiting for someone to approve it by")
         )
+        // `last` was edited after its chain began, so `why` suggests continuing with a retry.
         _ = try await cluster.output(of: "job set last after=first")
         #expect(try await cluster.output(of: "why last").contains("run retry RUN --graph"))
         #expect(

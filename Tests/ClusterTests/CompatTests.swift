@@ -31,6 +31,7 @@ struct `A node that speaks other protocols` {
         }
     }
 
+    /// Runs `test` with one node that speaks the protocol `name`, and with the cluster's token.
     private func with(
         _ name: String,
         _ test: (TestCluster, _ key: String) async throws -> Void
@@ -47,6 +48,10 @@ struct `A node that speaks other protocols` {
         try JSON.parse(Array(await cluster.ask(line, body).text.utf8))
     }
 
+    /// Follows a one-off task, whose body is sent without expanding `{{job}}`, and a cron task.
+    ///
+    /// It ends by checking that a request needs the key, that a protocol which is off names its
+    /// option, and that the key is not logged.
     @Test func `accepts, runs, shows and deletes the tasks of xcron`() async throws {
         try await with("xcron") { cluster, key in
             let (app, base) = (Listener(), "/compat/xcron/\(key)/xcron")
@@ -94,7 +99,7 @@ struct `A node that speaks other protocols` {
                 let answer = try await json(cluster, "POST \(base)/\(call)Task?task_id=\(old)")
                 #expect(answer.count("code") == code)
             }
-            // A request that reaches into the next second is rightly refused.
+            // The present second is accepted, unless it ends during the request; hence the retries.
             try await eventually("the present second is taken") {
                 try await create("\(Int(Date().timeIntervalSince1970))")["code"] == 0
             }
@@ -127,6 +132,7 @@ struct `A node that speaks other protocols` {
                 try await json(cluster, "GET \(jobs)?metadata%5Ba%5D=b").text(at: "0.schedule")
                     == "@daily"
             )
+            // Sending the job again keeps `kill_grace`, which Dkron does not know, and runs it.
             #expect(try await cluster.ask("POST \(jobs)?runoncreate", sent).status == 201)
             #expect(
                 try await cluster.output(of: "job show tidy -o yaml").contains("kill_grace: 3s")
@@ -180,6 +186,7 @@ struct `A node that speaks other protocols` {
                 """
             try await cluster.output(of: "apply -f -", input: rules)
             try await cluster.ask("GET /ping/\(key)/slow")
+            // Each job is pinged once. Then `slow` becomes late, and `beat` fails after its grace.
             let uuid = UUID().uuidString.lowercased()
             try await cluster.output(
                 of: "apply -f -",
@@ -308,6 +315,7 @@ struct `A node that speaks other protocols` {
                 executor.bodies("/run").map { $0["executorParams"] } == ["x"]
             }
             let log = try #require(executor.bodies("/run").first?.text(at: "logId"))
+            // The run is reported as failed and then as successful; both calls are accepted.
             for code in [500, 200] {
                 let end = #"[{"logId": \#(log), "handleCode": \#(code), "handleMsg": "no"}]"#
                 #expect(try await json(cluster, "\(base)/api/callback", end)["code"] == 200)

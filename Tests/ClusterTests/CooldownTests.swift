@@ -30,6 +30,8 @@ import Testing
             }
             return String(try #require(steps().last)[1])
         }
+        // Kill a run's node after the run's first line and after its last, each time without and
+        // with its runner.
         for (step, isWithRunner) in [
             ("start", false), ("end", false), ("start", true), ("end", true),
         ] {

@@ -35,6 +35,7 @@ import Testing
         }
         try await cluster.output(of: "job cancel a")
         let result = try await waiting
+        // Exit code 6 means that the run failed.
         #expect(result.code == 6 && result.err.contains("its start was cancelled"), "\(result.err)")
     }
 
@@ -50,6 +51,7 @@ import Testing
         try await crashNotifier(of: cluster)
         try await cluster.output(of: "job run greet")
         try await requireEventually { try await cluster.items(of: "message list").count == 1 }
+        // Make the job stop using the channel, so that the channel can be deleted.
         try await cluster.output(
             of: "apply --yes -f -",
             input: "{name: greet, spec: {shell: 'true'}}"

@@ -25,7 +25,7 @@ import Testing
         #expect(added.code == 0, "\(added.err)")
         await eventually("some runs have ended") { listener.ended.count >= 2 }
         await cluster.crash("m1")
-        await first.value
+        await first.value  // The stream ends when its master dies.
         let before = listener.ended.count
         // Events that happen while no client is connected are still delivered.
         try await eventually("a run more has ended") {
@@ -34,6 +34,7 @@ import Testing
         }
         let second = listener.follow(try #require(cluster.members["m2"]?.http))
         defer { second.cancel() }
+        // Pausing the job ends the series of runs, so that the list and the events can be compared.
         #expect(try await cluster.rota("job", "pause", "tick").code == 0)
         try await eventually("all that was claimed has ended, and was told") {
             let list = try await cluster.rota("run", "list", "-o", "name", "--limit", "500")
@@ -53,6 +54,7 @@ import Testing
 /// An EventSource: it remembers the last id, and comes back with it.
 private final class Listener: Sendable {
     private struct State {
+        /// The received text after the last complete line.
         var rest = ""
         var lastEventID: String?
         var events: [String] = []

@@ -17,6 +17,7 @@ import Testing
     /// `make soak` sets this, and the faults are then repeated for so many seconds.
     static let soakSeconds = ProcessInfo.processInfo.environment["ROTA_SOAK_SECONDS"]
         .flatMap(Double.init)
+    /// How long a session lasts; waiting for twice as many starts, one a second, outlasts it.
     static let termSeconds = soakSeconds == nil ? 3 : 10
 
     @Test(.tags(.integration), arguments: ClusterStore.allCases)
@@ -36,6 +37,7 @@ import Testing
         repeat {
             try await crashANode(of: cluster)
             try await stallANode(of: cluster)
+            // SQLite has no server that could crash.
             if store != .sqlite { try await crashTheStore(of: cluster) }
         } while Date() < end
         try await awaitStarts(3, in: cluster)
@@ -108,7 +110,8 @@ import Testing
             let why = try await cluster.document(of: "why tick --at \(instant)")
             let verdict = why["verdict"] as? String ?? "none"
             let states = (why["runs"] as? [[String: Any]] ?? []).map { $0["state"] as? String }
-            // A task that left no trace cannot have succeeded, and a verdict needs a record.
+            // No task wrote a line for this second. It must have been skipped or missed, or have
+            // a recorded run that did not succeed.
             let hasRecordedRun = ["lost", "ran", "late"].contains(verdict) && !states.isEmpty
             let isExplained = ["skipped", "missed"].contains(verdict) || hasRecordedRun
             #expect(isExplained && !states.contains("succeeded"), "\(instant): \(why)")

@@ -55,17 +55,19 @@ import Testing
         #expect(applied.code == 0, "\(applied.err)")
         #expect(applied.err.contains("channel/ops: its url cannot be decrypted here"))
         #expect(try await new.output(of: "export --tenant moved") == export)
-        try await new.output(of: "diff --tenant moved -f -", input: export)
+        try await new.output(of: "diff --tenant moved -f -", input: export)  // Exits 0: no change.
         let list = try await new.rota("channel", "list", "--tenant", "moved")
         #expect(
             list.err.contains("channel/ops: it cannot send anything until its url is set again")
         )
 
+        // Setting the URL again makes the channel work, and does not show in the export.
         let channels = Self.manifests(of: .channel, server: server)
         try await new.output(of: "apply --tenant moved -f -", input: channels)
         try await new.output(of: "channel test ops --tenant moved")
         #expect(try await new.output(of: "export --tenant moved") == export)
 
+        // Pruning policies replaces `all` with `other`, and leaves the jobs alone.
         let other = "{kind: policy, name: other, spec: {when: lost, channel: mail}}"
         try await new.output(
             of: "apply --tenant moved --prune-kind policy --yes -f -",

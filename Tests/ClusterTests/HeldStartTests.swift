@@ -40,11 +40,13 @@ import Testing
                 """
             try await cluster.output(of: "apply --yes -f -", input: jobs)
         }
+        // Both jobs run each 1 January. `pay` has its own schedule, so `after` is a precondition.
         try await apply(syncAt: 7, payJitter: "30m")
         // This edit changes `sync`'s schedule and `pay`'s jitter before the backfills.
         try await apply(syncAt: 6, payJitter: "1s")
         for job in ["sync", "pay"] {
             let line = "job backfill \(job) --from 2019-06-01 --to 2022-06-01 --yes --wait"
+            // The exit code is ignored, since the run of `sync` for 2021 fails on purpose.
             _ = try await cluster.run("rota", line.split(separator: " ").map(String.init))
         }
         let runs = try await cluster.output(of: "run list --job pay -o json")

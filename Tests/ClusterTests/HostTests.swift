@@ -22,6 +22,7 @@ struct `Hosts that are set up by init and join` {
                 != 0
         )
 
+        // A host that is not a member, d, becomes a client by an invitation and a token.
         let token = try await hosts.must(
             "rota-master token create --config etc/master.conf --name li"
         )
@@ -31,6 +32,7 @@ struct `Hosts that are set up by init and join` {
                 == "job/count"
         )
 
+        // Without masters, the local doctor passes on c, whose node still runs, but fails on a.
         for host in ["a", "b"] { try await hosts.stop("master", on: host) }
         let local = "rota doctor --local --config-folder etc"
         try await hosts.must(local, on: "c")
@@ -39,6 +41,7 @@ struct `Hosts that are set up by init and join` {
                 "FAIL  members      the member does not respond"
             )
         )
+        // The doctor reports an invalid setting with its file and line.
         let wrong = try await hosts.type("sed -i '1i tag = fast' etc/node.conf; \(local)", on: "c")
         #expect(wrong.code == 1 && wrong.out.contains("etc/node.conf:1: --tag is \"fast\""))
     }
@@ -49,11 +52,13 @@ struct `Hosts that are set up by init and join` {
         let hosts = try await TestHosts()
         let other = try await TestHosts()
         let line = try await hosts.must("rota cluster invite") + " " + hosts.place("b")
+        // The same invitation, but with the address of the other cluster's master.
         let misled = line.replacing(":\(hosts.port(of: "a"))/", with: ":\(other.port(of: "a"))/")
         let store = "sqlite://\(other.folder)/a/data/store.db"
         // Each row has a command that must fail on b, and a part of its error message.
         let refusals = [
             misled: "does not belong to the cluster that issued the invitation",
+            // The invitation's signature covers its role, so this makes the signature invalid.
             line.replacing("node", with: "master"): "is for another cluster",
             line.replacing("--name b", with: "--name a-master"): "already exists at",
             "\(line) --store \(store)": "is not the cluster's store",
@@ -67,6 +72,7 @@ struct `Hosts that are set up by init and join` {
             let output = try await hosts.type(command, on: "b")
             #expect(output.code != 0 && output.err.contains(sentence), "\(command): \(output.err)")
         }
+        // None of the refused commands has left the cluster key on b.
         try await hosts.must("test ! -e etc/cluster.key", on: "b")
 
         // A server with a valid certificate of another cluster now listens at b's address.
@@ -125,6 +131,7 @@ struct `Hosts that are set up by init and join` {
         }
 
         #expect(try await hosts.must("rota node rm b --yes").contains("1 open run closed as lost"))
+        // The removal has replaced key 1, which b knows.
         #expect(try await hosts.must("rota cluster key list -o name") == "key/2")
         #expect(
             try await hosts.must("rota cluster status -o name || true")

@@ -55,6 +55,7 @@ import Testing
         #expect(try await cluster.rota("job", "set", "tick", "shell=echo two >> \(log)").code == 0)
         // The edit is in force: runs claimed before it may still write, but none after it.
         await eventually("the new text runs") { cluster.read("starts").contains("two") }
+        // This counts the runs of the old text, plus one, and must not grow from here on.
         let settled = cluster.read("starts").components(separatedBy: "one").count
         #expect(try await cluster.rota("job", "pause", "tick").code == 0)
         try await eventually("what was claimed before has ended") {
@@ -103,6 +104,7 @@ import Testing
         #expect(try await cluster.rota("export").out == list)
         #expect(try await cluster.rota("run", "logs", run).out.contains("remembered"))
         let formatter = ISO8601DateFormatter()
+        // This second lies in the middle of the time in which all processes were down.
         let missed = formatter.string(from: asleep.addingTimeInterval(2))
         try await eventually("the missed instants have their verdict") {
             let why = try await cluster.rota("why", "tick", "--at", missed, "-o", "json")
@@ -117,6 +119,7 @@ import Testing
     func `a node that is told to stop lets its runs finish and records them`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let file = cluster.path("gate")
+        // The task creates the file, and runs until the test removes it.
         let command = "echo up > \(file); while [ -e \(file) ]; do sleep 0.05; done; echo finished"
         #expect(try await cluster.rota("job", "add", "gate", "--shell", command).code == 0)
         #expect(try await cluster.rota("job", "run", "gate").code == 0)

@@ -6,6 +6,7 @@ import Testing
     @Test(.tags(.integration))
     func `are rotated while it runs, and a node that was down rejoins`() async throws {
         let cluster = try await TestCluster(nodes: 3)
+        // The four members are the master and the three nodes.
         try await eventually("all are well") {
             let status = try await cluster.rota("cluster", "status")
             return status.code == 0 && status.out.contains("4 alive")

@@ -34,6 +34,7 @@ import Testing
         let token = try await cluster.output(of: "token add reader").trimmingCharacters(
             in: .newlines
         )
+        // `said=1` asks for the last line of output of each failed run.
         try await eventually("the failure has its last line") {
             let list = try await cluster.ask("GET /v1/runs?said=1", at: "m1", token: token).text
             return list.matches(of: /"said":"(.*?)"/).map(\.1) == ["Disk full"]
@@ -114,7 +115,9 @@ import Testing
         _ = try await cluster.rota("run", "logs", runs[0], "--follow")
         #expect(try await cluster.output(of: "why due --timer bad").hasSuffix("log ends  bad\n"))
         #expect(try await cluster.output(of: "run diff \(runs[0]) \(runs[1])").hasSuffix("+ bad\n"))
+        // Given one run, the diff compares it with the earlier success.
         #expect(try await cluster.output(of: "run diff \(runs[2])").contains(runs[1]))
+        // Statistics leave out the runs of timers, and a note says where to find them.
         #expect(try await cluster.rota("job", "stats", "due").err.contains("rota timer list due"))
     }
 }

@@ -41,7 +41,8 @@ import Testing
         let end = "first\nsecond\n::progress 40 dumping\n::set rows=1200\n".utf8.count
         #expect(part.header("Content-Range") == "bytes \(end - 5)-\(end - 1)/\(end)")
         #expect(part.header("Rota-Log-Missing") == nil)
-        // An EventSource reconnects until it is told that the log has ended.
+        // An EventSource reconnects until it gets a 204. Event ids are offsets in the whole log,
+        // even if only one stream is requested.
         let events = [(name: "Accept", value: "text/event-stream")]
         let last = try await Self.get("\(run)/log?stream=err", headers: events, cluster)
         #expect(last.text.contains("event: end\nid: \(end)\n"), "\(last.text)")
@@ -87,6 +88,7 @@ import Testing
         let last = whole.text.split(separator: "\n").last.map { $0 + "\n" }
         let part = try await Self.get("\(run)/log", range: "bytes=3-8", cluster)
         #expect(part.status == 206 && Array(part.text.utf8) == Array(text[3...8]))
+        // The total length is unknown while the run is open.
         #expect(part.header("Content-Range") == "bytes 3-8/*")
         let tail = try await Self.get("\(run)/log", range: "bytes=-5", cluster)
         #expect(tail.status == 206 && Array(tail.text.utf8) == text.suffix(5))
@@ -200,6 +202,7 @@ import Testing
         let copy = try await cluster.rota("run", "logs", "long")
         let note = "-- \(node), which holds this log, does not respond; "
         #expect(copy.code == 0 && copy.out.hasPrefix(whole), "\(copy.err)")
+        // The log is followed by a note that says up to which byte the copy reaches.
         let rest = copy.out.dropFirst(whole.count)
         #expect(rest.hasPrefix(note) && rest.hasSuffix("byte \(whole.utf8.count)\n"), "\(rest)")
         #expect(try await cluster.rota("run", "logs", "long", "-f").out == copy.out)

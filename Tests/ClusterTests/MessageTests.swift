@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The whole way once; `Tests/Python/e2e/test_messages.py` has the providers.
+/// One end-to-end test; `Tests/Python/e2e/test_messages.py` covers the individual providers.
 @Suite(.cleansUp) struct `Messages of a cluster` {
     @Test(.tags(.integration))
     func `report a failure and the recovery, and reveal no secrets`() async throws {
@@ -40,6 +40,7 @@ import Testing
         for line in ["channel test ops", "export channel", "audit list", "message list -o json"] {
             #expect(try await !cluster.output(of: line).contains("hunter2"))
         }
+        // Also refused: a mail policy without a recipient, and removing a channel that is in use.
         let nobody = """
             - {kind: channel, name: mail, spec: {type: sendmail}}
             - {kind: policy, name: mail, spec: {when: failed, channel: mail}}

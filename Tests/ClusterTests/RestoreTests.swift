@@ -30,6 +30,7 @@ import Testing
         for name in cluster.members.keys { await cluster.crash(name) }
         let before = lines(cluster)
 
+        // The members remember a later state of the store than the backup has, so they refuse it.
         try restore(kept, in: cluster)
         for name in cluster.members.keys.sorted() { try await cluster.launch(name) }
         await eventually("every node refuses it") {
@@ -47,6 +48,7 @@ import Testing
         await eventually("it runs again") { lines(cluster).count > before.count + 2 }
         let all = lines(cluster)
         #expect(Set(all).count == all.count, "started twice: \(all)")
+        // This time ran after the backup, so the restored store has no record of its run.
         let lost = try #require(before.last)
         let why = try await cluster.rota("why", "tick", "--at", lost)
         #expect(why.out.contains("the store was restored"), "\(why.out)\(why.err)")

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp, .tags(.integration)) struct `Rights in a cluster` {
-    /// A token that the node knows.
+    /// Creates a token with the arguments `words`, and waits until the node accepts it.
     private func token(
         _ cluster: TestCluster,
         _ words: String
@@ -28,6 +28,7 @@ import Testing
         try await eventually("its log is there") {
             try await cluster.ask("GET /v1/runs/\(run)/log", token: reader.text).status == 200
         }
+        // The reader follows the log at the master and at the node; each gate opens when that ends.
         let follow = "GET /v1/runs/\(run)/log?follow=1"
         let ends = ["m1": Gate(), "n1": Gate()]
         let followers = ends.map { member, end in
@@ -36,6 +37,7 @@ import Testing
                 return try? await cluster.ask(follow, at: member, token: reader.text).status
             }
         }
+        // Two workers of one app have a token each, and only the first has a poll open.
         let revoked = try await token(cluster, "--role worker --app billing")
         let other = try await token(cluster, "--role worker --app billing")
         let jobs = #"{"items": [{"name": "close", "spec": {"schedule": "@yearly"}}]}"#
@@ -49,6 +51,7 @@ import Testing
             try await cluster.items(of: "worker list").count == 1
         }
 
+        // The reader and the first worker lose their tokens before the job `close` gets a run.
         for id in [reader.id, revoked.id] { try await cluster.output(of: "token rm \(id) --yes") }
         try await eventually("the node has heard") {
             try await cluster.ask("GET /v1/node", token: revoked.text).status == 401

@@ -6,6 +6,7 @@ import Testing
 @Suite(.cleansUp, .serialized) struct `Tasks of a node that is killed` {
     /// Set by `make soak-runner`.
     static let kills = Int(ProcessInfo.processInfo.environment["ROTA_NODE_KILLS"] ?? "") ?? 4
+    /// More than 60 kills mean a soak test, which has more tasks that poll less often.
     static var tasks: Int { kills > 60 ? 200 : 12 }
 
     @Test(.tags(.integration))
@@ -39,6 +40,7 @@ import Testing
             let code = 3 + run.fence % 50
             #expect(run.state == "failed" && run.code == code, "\(run)")
         }
+        // Every task has started exactly once.
         #expect(Set(lines(starts)).count == Self.tasks)
         #expect(lines(starts).count == Self.tasks)
         let others = try await Self.runs(of: "short", in: cluster)
@@ -82,7 +84,8 @@ import Testing
     func `are lost and terminated if their runner is killed as well`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let (story, daemon) = (cluster.path("story"), cluster.path("daemon"))
-        // One leaves the session and the environment, and loses its parent.
+        // The task starts a daemon that is hard to trace: it has its own session, an empty
+        // environment, and a parent that has exited. Both write their process ids to a file.
         let command = """
             setsid sh -c 'setsid env -i /bin/sh -c "
                 echo \\$\\$ > \(daemon); exec /bin/sleep 300" & exit 0' &
@@ -101,6 +104,7 @@ import Testing
         #expect(try Self.living(inSession: leader).isEmpty)
         let hidden = try #require(lines(daemon).first.flatMap { Int32($0) })
         #expect(try Self.living(inSession: hidden).isEmpty)
+        // If the node uses cgroups, none is left for a run.
         #expect(cluster.cgroup(of: "n1").map(Self.groups) ?? [] == [])
         #expect(try await cluster.rota("job", "run", "long").code == 0)
         await eventually("the next one runs") { lines(story).count == 2 }

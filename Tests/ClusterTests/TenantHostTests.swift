@@ -81,6 +81,7 @@ import Testing
             let answer = try await cluster.ask("POST /v1/work:poll", at: "n1", body, token: token)
             return (answer.status, answer.text)
         }
+        // The node answers 401 until it has learned of the new token.
         try await requireEventually { try await poll().status != 401 }
         let refused = try await poll()
         #expect(refused.status == 503 && refused.text.contains("n1 does not serve tenant default"))
@@ -91,6 +92,7 @@ import Testing
     }
 
     @Test func `are kept off a node that has too many tags to name those it serves`() async throws {
+        // With the long tag, the list of tenants is too large to advertise, which the node logs.
         let others = (0..<50).map { "team\($0)" }.joined(separator: " ")
         try write("serve shop \(others)", for: "n1")
         let tag = "rack=" + String(repeating: "x", count: 200)
@@ -108,6 +110,7 @@ import Testing
     @Test func `are checked by rota doctor against the rule`() async throws {
         let cluster = try await cluster(rules: [""])
         for (rule, words) in [
+            // The rules have a misspelled tenant, an unknown user, and `users` instead of `user`.
             ("serve bank\ntenant bnak user nobody", "has lines for tenant bnak"),
             ("serve bank\ntenant bank user nobody-at-all", "there is no user nobody-at-all"),
             ("tenant bank users nobody", "every run fails here"),

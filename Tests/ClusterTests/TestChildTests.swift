@@ -38,6 +38,7 @@ import Testing
     @Test func `has ended although what it started still holds its output`() async throws {
         let output = try await TestChild.run(shell("sleep 300 & echo $!"))
         let left = try #require(output.lines.first.flatMap { Int32($0) })
+        // The kill succeeds, so `sleep` was still running when `run` returned.
         #expect(kill(left, SIGKILL) == 0)
     }
 
@@ -50,6 +51,7 @@ import Testing
     }
 
     @Test func `that had to succeed says what it printed`() async {
+        // The shell computes 42, so that number can only come from the output.
         let failure = await #expect(throws: TestChild.Failure.self) {
             try await TestChild.output(of: shell("echo $((6 * 7)) >&2; exit 4"))
         }

@@ -6,7 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Starts, hurts and ends real `rota-node` and `rota-master` processes.
+/// Starts, signals, crashes and stops real `rota-node` and `rota-master` processes.
 ///
 /// It ends with its test, whose suite needs the trait `.cleansUp`.
 final class TestCluster: Sendable {
@@ -19,7 +19,7 @@ final class TestCluster: Sendable {
 
     private struct State {
         var members: [String: Member] = [:]
-        /// Members whose programs are of ``otherBuild``, where there is one.
+        /// The members that run the programs of ``otherBuild``; ignored unless that is set.
         var old: Set<String>
     }
 
@@ -144,7 +144,7 @@ final class TestCluster: Sendable {
         state.withLock { $0.members[name]?.process = process }
     }
 
-    /// Has the member be of today's build from its next start on.
+    /// Makes the member run the current build instead of ``otherBuild`` from its next start on.
     func update(_ name: String) {
         state.withLock { _ = $0.old.remove(name) }
     }
@@ -173,7 +173,7 @@ final class TestCluster: Sendable {
     private func endRunner(of name: String) async {
         runner(of: name).map { _ = kill($0, SIGKILL) }
         guard let cgroup = cgroup(of: name) else { return }
-        // What its tasks have started does not end with it.
+        // The tasks' processes outlive the runner, so they are killed through their cgroup.
         try? Data("1".utf8).write(to: URL(filePath: "\(cgroup)/cgroup.kill"))
         let deadline = Date(timeIntervalSinceNow: 5)
         // A cgroup can be removed only once its processes and its runs' cgroups are gone.

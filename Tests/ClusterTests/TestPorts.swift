@@ -3,7 +3,8 @@
 import Foundation
 
 enum TestPorts {
-    /// Below those of the trials, of a testnet, of the stores' servers, and of the kernel's choice.
+    /// These ports are below those that the trials, a testnet and the stores' servers use, and
+    /// below those that the kernel assigns.
     private static let range = 2_000..<6_000
 
     /// The first of `count` ports in a row that are free for TCP and UDP, and no other test's.
@@ -30,7 +31,7 @@ enum TestPorts {
             close(descriptor)
             return false
         }
-        return true
+        return true  // The socket stays open on purpose, since it holds the reservation.
     }
 
     private static func isFree(_ port: Int) -> Bool {
@@ -43,7 +44,7 @@ enum TestPorts {
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
         address.sin_port = in_port_t(UInt16(port).bigEndian)
-        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian  // 127.0.0.1
         return isBound(descriptor, to: address)
     }
 

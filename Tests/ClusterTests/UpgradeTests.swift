@@ -12,6 +12,7 @@ struct `A node that is upgraded while it runs tasks` {
     ) async throws {
         let members: Set = ["m1", "n1"]
         let cluster = try await TestCluster(nodes: 1, term: "10s", store: store, old: members)
+        // Each task records its start, waits for the file `gate`, and exits with its own number.
         let count = 10
         for number in 1...count {
             let command = """
@@ -55,6 +56,7 @@ struct `A node that is upgraded while it runs tasks` {
         _ store: ClusterStore
     ) async throws {
         let cluster = try await TestCluster(nodes: 2, store: store, old: ["m1", "n1"])
+        // The chain passes from the new node `n2` to itself, to the old `n1`, back, and to `n1`.
         for (step, node) in ["n2", "n2", "n1", "n2", "n1"].enumerated() {
             let after = step == 0 ? "" : " --after step\(step - 1)"
             try await cluster.output(

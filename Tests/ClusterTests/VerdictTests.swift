@@ -117,7 +117,7 @@ import Testing
         #expect(held.verdict == "paused")
         #expect(held.mend == ["rota job resume held"])
         let paused = Date().addingTimeInterval(1)
-        // What fell into a pause gets its verdict when the pause ends.
+        // A time within a pause is `paused` while the pause lasts, and `skipped` afterwards.
         _ = try await instant(of: "held", from: paused, called: "paused", in: cluster)
         #expect(try await cluster.rota("job", "resume", "held").code == 0)
         let over = try await instant(of: "held", from: paused, called: "skipped", in: cluster)
@@ -245,6 +245,7 @@ import Testing
                 // Some of the five catch-up runs may be for times just before `asleep`.
                 #expect((1...5).contains(counts["late"] ?? 0))
                 #expect(counts["missed"] == instants.count - (counts["late"] ?? 0))
+            // `skip` runs none. `latest` and `window` run only times that were left out above.
             default: #expect(counts == ["missed": instants.count])
             }
             let settings = Set(answers.compactMap(\.setting))
@@ -262,6 +263,7 @@ import Testing
 
     private static func instants(from start: Date, to end: Date, each period: Int) -> [String] {
         var seconds = Int(start.timeIntervalSince1970.rounded(.up))
+        // Round up to a multiple of `period`, which is a scheduled time.
         seconds += (period - seconds % period) % period
         return stride(from: seconds, through: Int(end.timeIntervalSince1970), by: period)
             .map { text(Date(timeIntervalSince1970: Double($0))) }

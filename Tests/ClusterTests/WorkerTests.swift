@@ -23,7 +23,7 @@ import Testing
         }
         let (url, token) = try await connection(cluster, "n1", "n2")
         let nodes = Connection(url: url, token: token)
-        await cluster.crash("n1")
+        await cluster.crash("n1")  // The worker and the timer calls must fall back to n2.
         let working = Task { try await worker.run(at: nodes, grace: .zero, stoppingOn: []) }
         defer { working.cancel() }
         try await eventually("its job is there") {
@@ -44,6 +44,7 @@ import Testing
         }
     }
 
+    /// A drained worker finishes its run, but counts as no worker until it is undrained.
     @Test func `in Swift declare jobs, run them, are killed and drained, and outlive a node`()
         async throws
     {

@@ -193,6 +193,7 @@ let garden = CommandTable(
 
     @Test func `a name is suggested within two edits, a short one only if most of it matches`() {
         #expect("stauts".nearest(among: ["status", "stop"]) == "status")
+        // Both are two edits from a name, but `xy` has no letter in common with either.
         #expect("ls".nearest(among: ["list", "show"]) == "list")
         #expect("xy".nearest(among: ["ab", "rm"]) == nil)
         #expect("frobnicate".nearest(among: ["status"]) == nil)

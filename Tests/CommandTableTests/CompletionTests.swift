@@ -17,7 +17,7 @@ import Testing
         #expect(words("b") == ["bed"])
         #expect(words("bed", "") == ["list", "plan"])
         #expect(words("bed", "plan", "l") == ["load"])
-        #expect(words("_") == [])
+        #expect(words("_") == [])  // `__complete` is hidden.
     }
 
     @Test func `names are requested from the program`() {
@@ -29,6 +29,7 @@ import Testing
     @Test func `options come with the command's own first`() {
         #expect(words("water", "--f") == ["--for", "--force"])
         #expect(words("bed", "list", "-") == ["--sort", "--only", "--output", "--quiet", "--help"])
+        // After `--`, no word is an option.
         #expect(words("water", "--", "--f") == [])
     }
 
@@ -38,6 +39,7 @@ import Testing
         // bash splits words at the equals sign.
         #expect(words("bed", "list", "--sort", "=") == ["name", "age"])
         #expect(words("bed", "list", "--sort", "=", "a") == ["age"])
+        // `-qo` combines `--quiet` and `--output`, whose value comes next.
         #expect(words("-qo", "j") == ["json"])
         // These are the choices for the argument SIZE of `bed list`.
         #expect(words("-o", "json", "bed", "list", "") == ["s", "l"])

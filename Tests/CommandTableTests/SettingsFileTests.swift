@@ -54,6 +54,7 @@ import Testing
         // The flag `--store` also overrides the file's `store-file`.
         #expect(all.text("store") == "s" && all.text("store-file") == nil)
         #expect(all.number("slots") == 5 && all.texts("tag") == ["a=1", "b"])
+        // An error about a tag points to its line. `slots` came from a flag, so it has no line.
         #expect(file.location(of: "--tag is \"b\". Write KEY=VALUE") == "t.conf:4")
         #expect(file.location(of: "--slots is too much") == nil)
     }

@@ -59,7 +59,7 @@ import Vocabulary
     }
 
     @Test func `a blackout in wall-clock time follows the length of the night`() throws {
-        // Six hours of real time, for clocks go back in them.
+        // Clocks go back at 02:00, so this blocks six hours: from 02:00Z to 08:00Z.
         let autumn = try schedule(
             "0 * * * *",
             zone: "America/New_York",
@@ -69,7 +69,7 @@ import Vocabulary
             try fireTimes(autumn, "2024-11-03T01:00:00Z", "2024-11-03T09:00:00Z")
                 == ["2024-11-03T01:00:00Z", "2024-11-03T08:00:00Z"]
         )
-        // Four hours of real time, since clocks go forward at 02:00.
+        // Clocks go forward at 02:00, so this blocks four hours: from 03:00Z to 07:00Z.
         let spring = try schedule(
             "0 * * * *",
             zone: "America/New_York",
@@ -82,6 +82,7 @@ import Vocabulary
     }
 
     @Test func `a blackout with offsets is the same everywhere`() throws {
+        // All four periods are 04:30Z to 07:30Z; the last one is in Unix seconds.
         for period in [
             "2024-11-03T00:30-04:00..2024-11-03T02:30-05:00",
             "2024-11-03T04:30Z..2024-11-03T07:30Z",
@@ -104,7 +105,7 @@ import Vocabulary
         #expect(
             try fireTimes(hourly, "2024-03-10T06:00:00Z", "2024-03-10T09:00:00Z").count == 3
         )
-        // One that begins in what is skipped begins with the first minute there is.
+        // 02:30 does not exist, so this one begins at 03:00 (07:00Z) and ends at 08:00Z.
         let late = "2024-03-10T02:30..2024-03-10T04:00"
         let quarters = try schedule("*/30 * * * *", zone: "America/New_York", without: late)
         #expect(

@@ -31,11 +31,13 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row has a schedule, its first and last bound, both inclusive, and its fire count.
         // Berlin's clocks change on these two days, which have 23 and 25 hours.
         ("0 * * * *", "2027-03-28", "2027-03-28", 23),
         ("@every 1h", "2027-10-31", "2027-10-31", 25),
         ("0 0 * * *", "2027-01-01", "2027-01-03", 3),
         ("59 59 23 * * *", "2027-01-01", "2027-01-01", 1),
+        // These bounds are 09:00 and 11:00 in UTC.
         ("0 * * * *", "2027-01-01T09:00:00Z", "2027-01-01T12:00:00+01:00", 3),
         // Schedules end with 2199. An empty string means no bound, and `@at` is in 2030.
         ("0 0 * * *", "2027-01-02", "2027-01-01", 0), ("@yearly", "2198-01-01", "9999-12-31", 2),
@@ -56,9 +58,11 @@ import Vocabulary
 
     @Test func `keeps a fire that its jitter moves beyond the last day`() throws {
         let late = try schedule("59 23 * * *", "2027-01-01", "2027-01-01", jitter: .seconds(86_400))
+        // A delay of over a minute moves 23:59 into the next day.
         try #require(late.delay > .seconds(60))
         let named = try #require(Instant(rfc3339: "2027-01-01T23:59:00+01:00"))
         #expect(fires(of: late) == [named.advanced(by: late.delay)])
+        // Adding the jitter afterwards gives the same schedule as parsing with it.
         let shared = try schedule("59 23 * * *", "2027-01-01", "2027-01-01")
         #expect(shared.delayed(upTo: .seconds(86_400), seed: "a") == late)
     }
@@ -69,6 +73,7 @@ import Vocabulary
         #expect(schedule.explanation(at: .epoch, in: .chinese).sentence.hasSuffix("2027-02-01 止"))
     }
 
+    /// A bound is a date that exists, from 1970 on, or a time with an offset.
     @Test(arguments: ["", "2027-02-30", "1969-12-31", "2027-01-01T09:00", "tomorrow"])
     func `accepts only dates as days`(text: String) {
         #expect(ScheduleBounds.Bound(text) == nil)

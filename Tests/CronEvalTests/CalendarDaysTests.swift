@@ -129,6 +129,8 @@ import Vocabulary
             let date = CivilDate(daysSinceEpoch: day)
             if set.first(onOrAfter: date)?.daysSinceEpoch != next { wrong.append("after \(date)") }
             if set.last(onOrBefore: date)?.daysSinceEpoch != last { wrong.append("before \(date)") }
+            // The first day from here on that is not in the set. `firstMissing` returns `nil`
+            // if that lies after the last supported day.
             let missing = (max(day, Self.all.lowerBound)..<window.upperBound).first {
                 !numbers.contains($0)
             }

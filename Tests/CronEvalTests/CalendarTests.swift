@@ -191,6 +191,7 @@ func days(_ texts: String...) throws -> DayCalendar {
         #expect(none.count(in: .epoch..<Instant(unixMilliseconds: .max)) == 0)
         #expect(try !schedule("0 9 * * TUE", CalendarRule(only: monday, shift: .next)).neverFires)
         #expect(try schedule("0 9 * * *", CalendarRule(only: DayCalendar())).neverFires)
+        // 7 March 2026 is a Saturday.
         #expect(try schedule("@at 2026-03-07T09:00", CalendarRule(only: workweek)).neverFires)
         // 1970-01-01 and every seventh day after it are Thursdays.
         #expect(try schedule("@every 7d", CalendarRule(only: monday)).neverFires)
@@ -241,21 +242,22 @@ func days(_ texts: String...) throws -> DayCalendar {
         let rule = CalendarRule(only: DayCalendar(weekdays: 0b111_1111))
         let hourly = try schedule("@every 1h", zone: "Asia/Tokyo", rule)
         let range = try instant("2199-12-31T00:00:00Z")..<instant("2200-02-01T00:00:00Z")
+        // Calendars end with 2199. Midnight in Tokyo is 15:00 UTC, so 00:00 to 14:00 remain.
         #expect(hourly.count(in: range) == 15)
         let fires = hourly.fires(in: range)
-        // Midnight in Tokyo is 15:00.
         #expect(try fires.last == instant("2199-12-31T14:00:00Z"))
         #expect(Array(fires).count == 15)
     }
 
     @Test func `what was due before 1970 is not moved into it`() throws {
         let rule = CalendarRule(except: [try days("12-20..01-05")], shift: .next)
+        // 26 December 1969 would shift to 6 January 1970, but it lies before the epoch.
         let yearly = try schedule("0 0 26 12 *", rule)
         let spring = try instant("1970-03-01T00:00:00Z")
         #expect(yearly.previous(before: spring) == nil)
         #expect(try yearly.next(after: .epoch) == instant("1971-01-06T00:00:00Z"))
         #expect(yearly.count(in: .epoch..<spring) == 0)
-        // Nor is anything moved out of it.
+        // Nor does a time of 1970 shift back into 1969.
         let back = CalendarRule(only: try days("12-24"), shift: .previous)
         let once = try schedule("@at 1970-01-02T00:00Z", back)
         #expect(Array(once.fires(after: Instant(unixMilliseconds: .min))).isEmpty)

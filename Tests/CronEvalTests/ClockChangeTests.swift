@@ -66,6 +66,7 @@ import Vocabulary
             through: "2024-11-03T06:20:00Z",
             fires: ["11-03 01:40 -4", "11-03 01:00 -5", "11-03 01:20 -5"]
         ),
+        // Lord Howe changes its clocks by 30 minutes: from 02:00 to 02:30, and back to 01:30.
         Probe(
             zone: "Australia/Lord_Howe",
             text: "0 * * * *",
@@ -87,6 +88,7 @@ import Vocabulary
             through: "2024-04-06T17:31:00Z",
             fires: ["04-07 04:00 10.5", "04-07 04:01 10.5"]
         ),
+        // Clocks jumped from midnight to 01:00.
         Probe(
             zone: "America/Sao_Paulo",
             text: "@daily",
@@ -94,6 +96,7 @@ import Vocabulary
             through: "2018-11-05T12:00:00Z",
             fires: ["11-04 01:00 -2", "11-05 00:00 -2"]
         ),
+        // Samoa left out 30 December 2011, and a gap that long is not made up for.
         Probe(
             zone: "Pacific/Apia",
             text: "30 12 * * *",
@@ -133,6 +136,7 @@ import Vocabulary
         let zone = try #require(systemZones.rules(named: probe.zone))
         let forward = schedule.fires(after: from, through: to)
         #expect(forward.map { wallText($0, zone: zone) } == probe.fires)
+        // Searching backwards covers `[second, end)`, which has the same seconds as `(from, to]`.
         let second = Instant(unixSeconds: from.unixSeconds + 1)
         let end = Instant(unixSeconds: to.unixSeconds + 1)
         #expect(schedule.firesBackwards(before: end, from: second) == forward.reversed())
@@ -148,6 +152,7 @@ import Vocabulary
     }
 
     @Test func `a skipped time and a time after the gap are one fire, seconds in order`() throws {
+        // The skipped 02:00:30 and 02:30:30 both move to 03:00:30, which is due anyway.
         let schedule = try Schedule("30 0,30 2,3 10 3 *", zone: "America/New_York")
         let fires = try schedule.fires(
             after: instant("2024-03-10T06:00:00Z"),

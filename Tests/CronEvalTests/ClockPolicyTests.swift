@@ -15,7 +15,7 @@ import Vocabulary
         ///
         /// A policy has a word for skipped times (`next`, `skip`), for repeated times (`first`,
         /// `last`, `both`), or one of each. The default is `skip` and `both` if the minute or hour
-        /// field begins with `*`, and otherwise `next` and `first`.
+        /// field begins with `*`, and otherwise `next` and `first`. An empty policy is the default.
         let fires: [(policy: String, fires: [String])]
 
         var testDescription: String { "\(zone) \(text) \(from)" }
@@ -64,7 +64,8 @@ import Vocabulary
                 ("last", ["11-03 01:00 -5", "11-03 01:30 -5", "11-03 02:00 -5"]),
             ]
         ),
-        // The rule changed in 2007.
+        // Until 2006, clocks went forward on the first Sunday of April; in 2007 that day is normal.
+        // With both day fields set, either may match, so the Saturday fires too.
         Probe(
             zone: "America/New_York",
             text: "30 2 1-15 3,4 SUN",
@@ -102,7 +103,7 @@ import Vocabulary
     ]
 
     static let odd: [Probe] = [
-        // Half an hour.
+        // Clocks change by half an hour: from 02:00 to 02:30, and from 02:00 back to 01:30.
         Probe(
             zone: "Australia/Lord_Howe",
             text: "15 2 * * *",
@@ -121,7 +122,7 @@ import Vocabulary
                 ("both", ["04-07 01:15 11", "04-07 01:45 11", "04-07 01:45 10.5"]),
             ]
         ),
-        // At midnight, so that a day has no beginning, or two ends.
+        // Clocks change at midnight, which skips the first hour of a day or repeats its last.
         Probe(
             zone: "America/Sao_Paulo",
             text: "@daily",
@@ -156,7 +157,7 @@ import Vocabulary
             before: "2012-03-31T20:00:00Z",
             fires: [("", ["04-01 03:30 14"]), ("last", ["04-01 03:30 13"])]
         ),
-        // Two hours.
+        // Clocks change by two hours, between 01:00 and 03:00. Two skipped times make one fire.
         Probe(
             zone: "Antarctica/Troll",
             text: "30 1,2 * * *",
@@ -175,7 +176,7 @@ import Vocabulary
                 ("both", ["10-27 01:30 2", "10-27 02:30 2", "10-27 01:30 0", "10-27 02:30 0"]),
             ]
         ),
-        // One minute past midnight.
+        // Clocks change at 00:01: forward to 01:01, and back to 23:01 of the day before.
         Probe(
             zone: "America/St_Johns",
             text: "0,30 0 * * *",
@@ -239,7 +240,7 @@ import Vocabulary
             before: "2014-10-26T12:00:00Z",
             fires: [("", ["10-26 01:30 4"]), ("last", ["10-26 01:30 3"])]
         ),
-        // Over midnight: what is made up for on the next day still belongs to the day before.
+        // Clocks went from 23:30 to midnight. The run is for 4 May, although it fires on 5 May.
         Probe(
             zone: "Asia/Pyongyang",
             text: "45 23 4 5 *",

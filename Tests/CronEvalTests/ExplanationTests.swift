@@ -40,6 +40,7 @@ import Vocabulary
     }
 
     @Test func `the policy for clock changes is described accurately`() throws {
+        // The schedule below is due at 1:00:15, 1:30:15, 2:00:15 and 2:30:15.
         let skip = ClockChangePolicy(gap: .skip, overlap: .both)
         #expect(
             try explain("15 0,30 1,2 * * *", policy: skip).notes == [
@@ -74,6 +75,7 @@ import Vocabulary
         )
     }
 
+    /// Clocks go back on 2026-11-01, which is a Sunday.
     @Test func `a clock change on a day that the calendar excludes causes no note`() throws {
         let weekdays = CalendarRule(only: DayCalendar(weekdays: DayCalendar.workweek))
         let told = try explain("30 1 * * *", calendar: weekdays)

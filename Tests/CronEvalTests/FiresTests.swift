@@ -39,6 +39,7 @@ import Vocabulary
             fire.advanced(by: .milliseconds(-1)), fire.advanced(by: .milliseconds(1))
         )
         for (range, count) in [
+            // A range includes its lower bound only. The last one reaches the next day's fire.
             (before..<fire, 0), (before..<after, 1), (fire..<fire, 0), (fire..<after, 1),
             (after..<after, 0), (after..<after.advanced(by: .seconds(86_399)), 0),
             (after..<after.advanced(by: .seconds(86_400)), 1),

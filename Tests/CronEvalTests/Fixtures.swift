@@ -41,7 +41,9 @@ func instant(_ text: String) throws -> Instant {
     try #require(Instant(rfc3339: text), "\(text)")
 }
 
-/// `11-03 01:30 -5`: what the wall of `zone` shows, and hours from UTC to tell passes apart.
+/// The local date and time in `zone`, and its UTC offset in hours, as in `11-03 01:30 -5`.
+///
+/// The offset distinguishes the two occurrences of a repeated time.
 func wallText(_ instant: Instant, zone: TimeZoneRules) -> String {
     let offset = zone.offsetInSeconds(at: instant)
     let wall = "\(Instant(unixSeconds: instant.unixSeconds + Int64(offset)))"

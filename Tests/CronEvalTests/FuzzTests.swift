@@ -57,6 +57,7 @@ import Vocabulary
     @Test func `random bytes are refused`() {
         var dice = SeededGenerator(seed: 10)
         for _ in 0..<5_000 {
+            // The text has up to 110 bytes.
             let bytes = (0..<Int.random(in: 0...1_100, using: &dice) / 10).map { _ in
                 UInt8.random(in: 0...255, using: &dice)
             }

@@ -82,7 +82,7 @@ import Vocabulary
         let name: String
         let code: ICalendarError.Code
         let within: [UInt8]
-        /// What is said of a file that is just beyond.
+        /// The error for a file that is just beyond the limit.
         let refusal: ICalendarError?
 
         init(name: String, code: ICalendarError.Code, within: [UInt8], beyond: [UInt8]) {
@@ -123,6 +123,7 @@ import Vocabulary
             let rule = "DTSTART:19700101\nRRULE:FREQ=MONTHLY;INTERVAL=12;BYMONTH=7"
             return text(of: count) { _ in event(rule) }
         }
+        // The enclosing VCALENDAR is the first of the `count` levels.
         func nested(_ count: Int) -> [UInt8] {
             let begins = (1..<count).map { "BEGIN:X-\($0)" }
             let ends = (1..<count).reversed().map { "END:X-\($0)" }
@@ -166,7 +167,7 @@ import Vocabulary
         }
     }
 
-    /// One of everything that is passed over.
+    /// Examples of what is ignored with a note; only the event `Kept` is used.
     private static let passedOver =
         """
         BEGIN:VEVENT

@@ -6,6 +6,8 @@ import Vocabulary
 
 @Suite struct `Holiday files` {
     /// China's arrangement for 2026, with the marks that Apple's calendar has.
+    ///
+    /// In a summary, 休 means a day off and 班 a working day. `DTEND` is exclusive.
     static let china = """
         X-WR-CALNAME:中国大陆节假日
         X-WR-TIMEZONE:Asia/Shanghai
@@ -175,6 +177,8 @@ import Vocabulary
     }
 
     @Test func `Outlook's days that run from midnight to midnight are whole days`() throws {
+        // Returns the event's days, or "" if it has a time of day and is left out with a note. The
+        // summary is folded over two lines, and reads "Betriebsferien".
         func event(_ lines: String) throws -> String {
             let file = try ICalendar(
                 parsing: ICalendarText.event(

@@ -124,6 +124,8 @@ import Vocabulary
     ///
     /// The start is the first occurrence and counts toward COUNT, even if the rule does not match
     /// it. An UNTIL before the start leaves no days. Only days from 1970 to 2199 are listed.
+    /// A date that does not exist, such as February 31, is skipped. BYWEEKNO without BYDAY uses the
+    /// start's weekday, and a week may reach into the next year.
     static let decisions = """
         20260102 FREQ=MONTHLY;BYMONTHDAY=15;COUNT=3
           2026-01 2 15; 2026-02 15
@@ -189,6 +191,8 @@ import Vocabulary
 
     @Test func `further rules and dates are added, exceptions are taken away`() throws {
         // Each occurrence lasts two days. An EXDATE removes only one that begins on its date.
+        // They begin on January 1, 2, 8 and 15, February 1, March 1 and 2, and April 2. The EXDATEs
+        // remove those of January 8, February 1 and March 2; March 2 remains as a second day.
         let days = try ICalendarText.days(
             """
             EXDATE;VALUE=DATE:20260108,20260201

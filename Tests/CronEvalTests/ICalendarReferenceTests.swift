@@ -522,6 +522,7 @@ import Vocabulary
             let calendar = try ICalendar(
                 parsing: ICalendarText.event("DTSTART;VALUE=DATE:\(words[0])\nRRULE:\(words[1])")
             )
+            // An expectation with " to " is a summary; any other lists all the days.
             let days = try #require(calendar.events.first).days
             #expect(Self.text(days, inFull: !expected.contains(" to ")) == expected.dropFirst(2))
         }

@@ -92,6 +92,7 @@ import Vocabulary
 
     @Test func `a fold may lie inside of a character`() throws {
         let bytes = ICalendarText.event("DTSTART:20260217\nSUMMARY:春节")
+        // 0xE6 is the first of the three UTF-8 bytes of the first character.
         let place = try #require(bytes.firstIndex(of: 0xE6))
         var folded = bytes
         folded.insert(contentsOf: Array("\r\n ".utf8), at: place + 1)
@@ -145,6 +146,7 @@ import Vocabulary
         ] {
             #expect(try ICalendarText.days(start) == "2026-01 1", "\(start)")
         }
+        // This unquoted zone name contains a colon; the value is taken from after the last one.
         let zone = "DTSTART;TZID=(UTC+01:00) Berlin, Rom:20260101T000000"
         let timed = try ICalendar(parsing: ICalendarText.event(zone))
         #expect(timed.timedEventCount == 1)

@@ -4,14 +4,14 @@ import CronEval
 import Testing
 import Vocabulary
 
-/// A file with one calendar, or what `calendar` reads of it.
+/// Builds iCalendar files from a few lines, and describes as text what is parsed from them.
 enum ICalendarText {
     static func bytes(_ lines: String, end: String = "\r\n") -> [UInt8] {
         let all = "BEGIN:VCALENDAR\nVERSION:2.0\n\(lines)\nEND:VCALENDAR\n"
         return Array(all.replacing("\n", with: end).utf8)
     }
 
-    /// One event; `lines` are what it has besides its frame, which starts on line 3.
+    /// A file with one event, whose `BEGIN:VEVENT` is line 3 and is followed by `lines`.
     static func event(_ lines: String) -> [UInt8] {
         bytes("BEGIN:VEVENT\n\(lines)\nEND:VEVENT")
     }
@@ -35,7 +35,7 @@ enum ICalendarText {
         }
     }
 
-    /// `1997-09 2 9 16-18; 1997-10 1`: what follows each other becomes a range.
+    /// The days by month, with consecutive days as a range: `1997-09 2 9 16-18; 1997-10 1`.
     static func text(_ ranges: [ClosedRange<CivilDate>]) -> String {
         var months: [String] = []
         var days: [Int] = []

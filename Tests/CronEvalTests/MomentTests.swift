@@ -33,6 +33,7 @@ import Vocabulary
             after: instant("2024-03-09T12:00:00Z"),
             through: instant("2024-03-11T00:00:00Z")
         )
+        // The clocks change on 10 March, yet the times stay at multiples of 12 hours in UTC.
         #expect(fires.map { $0.unixSeconds % 43_200 } == [0, 0, 0])
     }
 
@@ -47,6 +48,7 @@ import Vocabulary
                 let instant = Instant(unixMilliseconds: time)
                 let next = schedule.next(after: instant)
                 let previous = schedule.previous(before: instant)
+                // There may be no such time, but one that exists must be on the correct side.
                 #expect(next.map { $0 > instant } != false, "anchor \(anchor), after \(time)")
                 #expect(previous.map { $0 < instant } != false, "anchor \(anchor), before \(time)")
             }

@@ -45,7 +45,7 @@ import Vocabulary
         var accepted = 0
         for _ in 0..<3_000 {
             var cron = ReferenceCron(using: &dice)
-            cron.second = nil
+            cron.second = nil  // The fast parser reads only five fields.
             if try isAcceptedByBoth(cron.text) { accepted += 1 }
         }
         #expect(accepted == 3_000)
@@ -54,7 +54,7 @@ import Vocabulary
     @Test func `nearly plain text is accepted or refused alike by both parsers`() throws {
         var dice = SeededGenerator(seed: 32)
         let alphabet = Array("0123456789*/-,  \t\0MONJAN7")
-        // Up to eight bytes, nine, up to sixteen and more go different ways.
+        // The fast parser loads texts of 9 to 16 bytes at once, and longer ones piece by piece.
         let models = [
             "1-5/2,7 */9 1,31 JAN-MAR mon", "* * * * *", "0 0 1 1 *", "*/5 * * * *",
             "59 23 31 12 6-7", "59 23 31 12 SUN", "*/10 8-18 * * 1-5", "0\t0\t*\t*\t*/2",
@@ -92,6 +92,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The fast parser declines both invalid text and rarer syntax, such as 7 for Sunday.
             "", "* * * *", "0 0 * * 7", "0 0 * * 5-1", "0 0 L * *", "0 0 * * 1#1", "*/90 * * * *",
             "0 0 ? * *", "H * * * *", "000 0 * * *", "60 0 * * *", "0 0 0 1 *", "0 0 * * *\0",
             "0 0 *\0* *", "0\00 * * *", "@daily", "0 0 0 1 1 *", "0 0 * * MO", "0 0 * * MOND",

@@ -7,7 +7,8 @@ import Testing
 
 /// Random schedules, compared with `CronProof`'s reference; `make prove-cron` does it at length.
 ///
-/// `ROTA_CRON_CASES` schedules in all, drawn from `ROTA_CRON_SEED`.
+/// `ROTA_CRON_CASES` sets the total number of schedules, and `ROTA_CRON_SEED` their seed. The
+/// tally counts the answers that were checked, so the expected counts are only lower bounds.
 @Suite(.tags(.randomized)) struct `The schedule search, compared with a reference` {
     static let environment = ProcessInfo.processInfo.environment
     static let schedules = environment["ROTA_CRON_CASES"].flatMap { Int($0) } ?? 3_000

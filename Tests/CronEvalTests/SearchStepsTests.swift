@@ -41,7 +41,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         let dates = CountedDates(dates: rule.wallTimes(of: pattern).dates)
         let walls = WallTimes(times: pattern.times, dates: dates)
         var most = 0
-        // The odd step spreads the samples over all years, dates and times of day.
+        // 84,000 days reach from 1970 to 2199. The odd step varies the date and the time of day.
         for time in stride(from: Int64(0), to: 84_000 * 86_400, by: 1_037 * 86_400 + 4_711) {
             let before = dates.counter.questions.withLock { $0 }
             let first = walls.firstFire(atOrAfter: time, by: schedule.clock)
@@ -87,7 +87,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
         }
         let dates = CountedDates(dates: pattern.dates)
         let walls = WallTimes(times: pattern.times, dates: dates)
-        let century = Int64(946_684_800)..<4_102_444_800
+        let century = Int64(946_684_800)..<4_102_444_800  // The years 2000 to 2099.
         #expect(walls.fireCount(in: century, by: schedule.clock) == century.count)
         // 200 clock changes divide the century into 201 periods, with at most three lookups each.
         #expect(dates.counter.questions.withLock { $0 } <= 201 * 3)

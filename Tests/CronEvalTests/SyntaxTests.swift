@@ -10,7 +10,8 @@ import Vocabulary
     /// Times are written as `YY-MM-DD hh:mm`, without century or seconds. 2025-01-01 is a
     /// Wednesday. `L` means last, `W` the nearest weekday, and `#n` the nth of the month. A day may
     /// match either day field, unless one begins with `*` or the weekday with `+`. `H` is rejected
-    /// here because no seed is given.
+    /// here because no seed is given. A sixth field puts seconds first, and a seventh is the year.
+    /// Ranges may wrap around, and a step larger than its field selects only the first value.
     static let rows = """
         22-2 * * * *|25-01-01 00:01
         0 22-2 * * *|25-01-01 01:00
@@ -106,7 +107,10 @@ import Vocabulary
         ("0 0 28-3/2 3 *", "1 3 28 30"),
         ("0 0 31W 3 *", "31"),
         ("0 0 L-30,L-29 3 *", "1 2"),
+        // The 1st is a Saturday, and `W` stays in the month, so it moves to Monday the 3rd.
         ("0 0 1W,15W,30W 3 *", "3 14 31"),
+        // Weekdays count from Sunday, which is 0 or 7. `6-2/3` is Saturday and Tuesday, `1/2` is
+        // Monday, Wednesday and Friday, and `7/3` is Sunday, Wednesday and Saturday.
         ("0 0 * 3 7-2", "2 3 4 9 10 11 16 17 18 23 24 25 30 31"),
         ("0 0 * 3 0-7/2", "1 2 4 6 8 9 11 13 15 16 18 20 22 23 25 27 29 30"),
         ("0 0 * 3 6-2/3", "1 4 8 11 15 18 22 25 29"),
@@ -114,6 +118,7 @@ import Vocabulary
         ("0 0 * 3 7-7", "2 9 16 23 30"),
         ("0 0 * 3 7/3", "1 2 5 8 9 12 15 16 19 22 23 26 29 30"),
         ("0 0 * 3 sun#5,MON#l,tue#2", "11 30 31"),
+        // With `+`, or a day field that begins with `*`, a day must match both day fields.
         ("0 0 1-7 3 +MON,2L", "3"),
         ("0 0 */7 3 6", "1 8 15 22 29"),
     ]
@@ -181,6 +186,7 @@ import Vocabulary
         func warnings(_ text: String) throws -> [ScheduleWarning] { try Schedule(text).warnings }
         #expect(try warnings("*/90 * * * *") == [.stepExceedsField(.minute)])
         #expect(try warnings("0 8-23/24 * * *") == [.stepExceedsField(.hour)])
+        // A leading `*` makes both day fields apply, which is a surprise unless `+` says so.
         #expect(try warnings("0 0 */2 * MON") == [.starStepDay])
         #expect(try warnings("0 0 */2 * +MON") == [])
         #expect(try warnings("0 0 1 * MON") == [])
@@ -188,6 +194,7 @@ import Vocabulary
         #expect(try warnings("0 0 31 4,6 *") == [.neverFires])
         #expect(try warnings("0 0 0 29 2 * 2023") == [.neverFires])
         #expect(try warnings("0 0 L-30 2 *") == [.neverFires])
+        // This warning needs a selected month in which none of the selected days exists.
         #expect(try warnings("0 0 31 * *") == [.skipsMonths])
         #expect(try warnings("0 0 29 2 *") == [.skipsMonths])
         #expect(try warnings("0 0 31 1,3 *") == [])

@@ -6,6 +6,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Schedule wording` {
+    /// Schedules that must be refused; `errors.txt` has the expected message for each.
     static let faulty = [
         "", "   ", "CRON_TZ=UTC", "0 0 * *", "*", "0 0 0 1 1 * 2030 9", "@daily 5",
         "0 0 * * \u{A0}", "0\u{3000}0 * * *", "0 0 * * *\n", "0 0 * * *\0", "\u{FEFF}0 0 * * *",
@@ -93,6 +94,7 @@ import Vocabulary
                 report += "period \(visible(text))\n    \(error)\n"
             }
         }
+        // The calendar has only Mondays (bit 1). An `@every` schedule cannot be shifted to them.
         let shifted = CalendarRule(only: DayCalendar(weekdays: 0b10), shift: .next)
         let errors = [
             #expect(throws: ScheduleError.self) {

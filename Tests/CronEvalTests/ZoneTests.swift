@@ -63,6 +63,11 @@ import Vocabulary
     }
 
     /// Footer, instant, and seconds east of Greenwich by POSIX.1-2024, 8.3.
+    ///
+    /// A footer gives the standard and the summer time, with offsets in hours west, and then the
+    /// start and end of summer time. `M3.2.0` is the second Sunday of March (week 5 is the last),
+    /// and `/26` is the local hour, by default 2. `J60` is day 60 without leap days, and a plain
+    /// `59` counts from 0 and includes them.
     static let footers = [
         ("EST5EDT,M3.2.0,M11.1.0", "2150-03-08T06:59:59Z", -18_000),
         ("EST5EDT,M3.2.0,M11.1.0", "2150-03-08T07:00:00Z", -14_400),
@@ -78,6 +83,7 @@ import Vocabulary
         ("AAA0BBB,J60,J300", "2096-03-01T01:59:59Z", 0),
         ("AAA0BBB,J60,J300", "2096-03-01T02:00:00Z", 3_600),
         ("AAA0BBB,59,300", "2096-02-29T02:00:00Z", 3_600),
+        // Summer time lasts all year.
         ("XXX3EDT4,0/0,J365/23", "2100-01-01T03:00:00Z", -14_400),
         ("XXX3EDT4,0/0,J365/23", "2100-07-01T00:00:00Z", -14_400),
         ("MST7", "2100-07-01T00:00:00Z", -25_200),
@@ -91,6 +97,7 @@ import Vocabulary
     }
 
     @Test func `a file of version 1 has neither 64-bit times nor a footer`() throws {
+        // The version byte of version 1 is 0.
         let file = TZifText(version: 0, changes: [(1_000, 3_600)], initialOffset: 60)
         let zone = try TimeZoneRules(tzif: file.bytes)
         #expect(zone.offsetInSeconds(at: Instant(unixSeconds: 999)) == 60)
@@ -107,6 +114,7 @@ import Vocabulary
     }
 
     @Test func `a transition at the Big Bang time sets the initial offset`() throws {
+        // Some versions of `zic` write a first transition at -2^59 seconds, called the Big Bang.
         let file = TZifText(changes: [(-1 << 59, 7_200), (1_000, 3_600)])
         let zone = try TimeZoneRules(tzif: file.bytes)
         let past = Instant(unixMilliseconds: .min)

@@ -15,12 +15,14 @@ import Testing
         recording = try #require(Recording(text: String(decoding: bytes, as: UTF8.self)))
     }
 
+    /// Prepares a comparison of Rota's answers, or of `ours` in their place, for `cases`.
     func verification(of cases: [RecordedCase], ours: [Answer]? = nil) -> Verification {
         let questions = cases.map(\.question)
         guard let ours else { return Verification(questions, year: recording.year, zones: zones) }
         return Verification(questions, ours: ours, year: recording.year, zones: zones)
     }
 
+    /// Compares those answers with the recorded ones of `judge`, another cron implementation.
     func tally(_ judge: Judge, of cases: [RecordedCase], by verification: Verification) -> Tally {
         verification.compare(
             judge,

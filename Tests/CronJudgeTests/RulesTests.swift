@@ -31,7 +31,7 @@ import Testing
 
     @Test func `report nothing for equal answers`() {
         #expect(verdict(.robfig, "0 3 * * *") == .agreed)
-        #expect(verdict(.robfig, "0 3 * *") == .agreed)
+        #expect(verdict(.robfig, "0 3 * *") == .agreed)  // Both reject this one.
     }
 
     @Test func `explain a rejection by a feature of the text only`() {
@@ -49,6 +49,7 @@ import Testing
         )
     }
 
+    /// There is no weekday 8; `.never` pretends that Rota accepted the text and found no time.
     @Test func `do not excuse an expression that Rota accepts by mistake`() {
         #expect(
             verdict(.robfig, "0 3 * * 8", theirs: .rejected, ours: .never)
@@ -86,6 +87,7 @@ import Testing
         }
     }
 
+    /// A trap is a known condition under which the judge hangs, and none applies here.
     @Test func `do not excuse a judge that stops within its supported range`() {
         #expect(
             verdict(.robfig, "0 3 * * *", theirs: .fires([], .hang))

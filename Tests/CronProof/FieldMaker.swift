@@ -21,6 +21,7 @@ struct FieldMaker {
         /// What `H` spreads over.
         var spread: ClosedRange<Int> { self == .dayOfMonth ? 1...28 : bounds }
 
+        /// The names, indexed by value; their case varies, since the parser must ignore it.
         var names: [String] {
             switch self {
             case .month:
@@ -134,7 +135,7 @@ struct FieldMaker {
         return place.names[value]
     }
 
-    /// `H` in its four forms, by the formula of the dialect.
+    /// Returns `H`, `H(a-b)`, `H/step` or `H(a-b)/step`, and selects what the seed's hash picks.
     private func hash(
         _ place: Place,
         _ seed: String,
@@ -161,7 +162,7 @@ struct FieldMaker {
         return "\(name)/\(step)"
     }
 
-    /// Goes from value to value, one at a time, around the end if need be.
+    /// Selects every `step`th value from `low` to `high`, wrapping around at the end of `bounds`.
     private static func walk(
         from low: Int,
         to high: Int,

@@ -45,6 +45,7 @@ struct ProofZones {
     /// They never change.
     let fixed: [ProofZone]
 
+    /// All zones except those in `bySeconds`.
     var all: [ProofZone] { byMinutes + fixed }
 
     private static let minuteNames = [
@@ -87,7 +88,8 @@ struct ProofZones {
             files["Odd/Forward\(minutes)"] = TZifText.oneShift(seconds: minutes * 60)
             files["Odd/Back\(minutes)"] = TZifText.oneShift(seconds: -minutes * 60)
         }
-        // Forward and back every eight days, at all times of day.
+        // From May 2014, the clocks change by an hour every 8 days and 45 minutes, alternately
+        // forward and back, so that the changes fall at all times of day.
         var busy = TZifText()
         for number in 0..<250 {
             busy.changes.append(
@@ -100,6 +102,7 @@ struct ProofZones {
 
     private static let oddSeconds: [String: [UInt8]] = {
         var files: [String: [UInt8]] = [:]
+        // The sizes lie mostly around whole minutes and the three-hour limit of daylight saving.
         for seconds: Int32 in [1, 30, 59, 60, 61, 90, 119, 1_830, 3_599, 10_800, 10_801] {
             // The change happens on a whole minute, or 29 seconds after it.
             for time: Int64 in [1_583_820_000, 1_583_820_029] {

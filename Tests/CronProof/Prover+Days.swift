@@ -5,7 +5,7 @@ internal import CronEval
 internal import Vocabulary
 
 extension Prover {
-    /// Days of years on a wall that never changes, so that only dates matter.
+    /// Compares fires over 100 to 900 days, in a zone with a fixed offset so only dates matter.
     func runYears(
         _ dice: inout SeededGenerator,
         _ tally: inout ProofTally
@@ -131,6 +131,7 @@ extension Prover {
         let rules = try rules(around: center, using: &dice)
         for _ in 0..<ProofKind.batchSize {
             let (place, isWall) = ReferenceMoment.place(using: &dice)
+            // `time` is the second as written, on the wall clock if `isWall`; `due` is it in UTC.
             var (time, due) = (0, -1)
             // The parser refuses instants outside the supported years, so draw again.
             while !(0..<84_006 * 86_400).contains(due) {
@@ -146,6 +147,7 @@ extension Prover {
                 jitter: jitter(using: &dice)
             )
             let fires = [job.place(of: due)].compactMap(\.self).filter { $0 >= 0 }
+            // Compare 400 days on each side, since a calendar rule may shift the fire far.
             let reach = 400 * 86_400_000
             let range = center * 1_000 - reach..<center * 1_000 + reach
             let comparison = try Comparison(
@@ -157,7 +159,7 @@ extension Prover {
         }
     }
 
-    /// Near one of the zone's changes, near the first or last there is, or anywhere.
+    /// A random second: near a change of the zone, at either end of the supported years, or any.
     func second(in zone: ProofZone, using dice: inout SeededGenerator) -> Int {
         switch Int.random(in: 0..<8, using: &dice) {
         case 0: return Int.random(in: 0...86_400, using: &dice)
@@ -169,7 +171,7 @@ extension Prover {
         }
     }
 
-    /// From a tenth of a second to a year, all lengths as likely; in milliseconds.
+    /// A random period in milliseconds, from 100 ms to a year; short and long scales are as likely.
     func period(using dice: inout SeededGenerator) -> Int {
         let longest = [
             1_000, 60_000, 3_600_000, 86_400_000, 7 * 86_400_000, 31 * 86_400_000,
@@ -186,7 +188,7 @@ extension Prover {
         var rest = period
         var text = ""
         for (name, unit) in units where rest >= unit {
-            // What is left out here is left to a smaller unit, in ten digits at most.
+            // A unit may be left to the smaller ones, unless the rest would need over ten digits.
             let isNeeded = name == "ms" || rest > 9_999_999_999
             guard isNeeded || Int.random(in: 0..<4, using: &dice) > 0 else { continue }
             text += "\(rest / unit)\(name)"

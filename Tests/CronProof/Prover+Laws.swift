@@ -21,6 +21,7 @@ extension Prover {
             rule: rules.random(using: &dice),
             jitter: jitter(using: &dice)
         )
+        // Two jobs in eight become intervals, one fires once, and the rest stay cron expressions.
         switch Int.random(in: 0..<8, using: &dice) {
         case 0...1:
             job.text = "@every \(Self.duration(period(using: &dice), using: &dice))"
@@ -45,6 +46,8 @@ extension Prover {
             let job = anyJob(around: center, in: zone, rules, using: &dice)
             let laws = try Laws(of: job)
             for _ in 0..<4 {
+                // The time, in milliseconds, is the center, within 25 hours of it, or anywhere from
+                // 1966 to 2223, which exceeds the supported years at both ends.
                 let time =
                     switch Int.random(in: 0..<4, using: &dice) {
                     case 0: center * 1_000
@@ -124,6 +127,7 @@ private struct Laws {
         if let previous {
             let again = self.next(previous)
             try expect(again == self.next(time - 1), "next(previous(b)) = next(b - 1 ms)", time)
+            // A cron or `@at` schedule without a delay fires only on whole seconds.
             let isWhole = time % 1_000 == 0 && job.delay == 0 && !job.text.hasPrefix("@every")
             if isWhole {
                 try expect(
@@ -194,7 +198,7 @@ private struct Laws {
         tally.count(.law, 3)
     }
 
-    /// A count over years against the list, from both ends.
+    /// Checks that the count of fires over years matches their list, forward and backward.
     func checkCount(
         from center: Int,
         atMost limit: Int,

@@ -72,6 +72,7 @@ extension Prover {
             default: Int.random(in: 0..<84_000 - length, using: &dice)
             }
         let core = day * 86_400..<(day + length) * 86_400
+        // The history, in minutes, extends one day before the core and two days after it.
         let ticks = (day - 1) * 1_440..<(day + length + 2) * 1_440
         return ProofWindow(
             zone: zone,
@@ -104,6 +105,7 @@ extension Prover {
             )
             let range = range(for: cron, in: window, using: &dice)
             let fires = window.fires(of: cron, for: job, in: range)
+            // The comparison is in milliseconds, and jitter shifts the range by `job.delay`.
             let comparison = try Comparison(
                 of: job,
                 in: range.lowerBound * 1_000 + job.delay..<range.upperBound * 1_000 + job.delay,
@@ -147,10 +149,12 @@ extension ProofWindow {
         where job.fires(on: day, by: cron) {
             for minute in minutes {
                 let wall = day * dayLength + minute * 60 / unit
+                // Skip the minute if it lies entirely outside `walls`.
                 guard wall + 60 / unit > walls.lowerBound, wall <= walls.upperBound else {
                     continue
                 }
                 for second in cron.seconds {
+                    // With minute ticks, a clock change moves all seconds of a minute together.
                     if unit == 1 {
                         fires.formUnion(history.fires(at: wall + second, by: policy))
                     } else {

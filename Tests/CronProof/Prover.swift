@@ -5,19 +5,19 @@ internal import Vocabulary
 
 /// What kind of schedules, and where they are looked at.
 package enum ProofKind: String, CaseIterable, Sendable {
-    /// Fields, in the hours around a change of the clocks.
+    /// Cron expressions with fields, in the hours around a change of the clocks.
     case clockChanges
-    /// Fields, where clocks change within a minute.
+    /// Cron expressions with fields, where clocks change within a minute.
     case oddSeconds
-    /// Fields, over days at any time.
+    /// Cron expressions with fields, over days at any time.
     case anywhere
-    /// Fields, over years.
+    /// Cron expressions with fields, over years.
     case years
     /// `@every`.
     case intervals
     /// `@at`.
     case instants
-    /// Any schedule, compared with itself by what must hold of next and previous.
+    /// Any schedule, checked for the rules that relate its next and previous times.
     case laws
     /// Any schedule, its count over decades compared with its list.
     case decades

@@ -91,6 +91,7 @@ extension ReferenceCalendar {
 
     fileprivate mutating func addPeriods(around day: Int, using dice: inout SeededGenerator) {
         for _ in 0..<Int.random(in: 1...3, using: &dice) {
+            // A period starts within about a day and a half of the beginning of `day`.
             let start = day * 86_400 + Int.random(in: -130_000...130_000, using: &dice)
             let lengths = [60, 3_600, 7_200, 86_400, 172_800]
             let longest = lengths[Int.random(in: 0..<lengths.count, using: &dice)]
@@ -114,6 +115,7 @@ extension ReferenceDays {
             let (from, through) = (anyDay(using: &dice), anyDay(using: &dice))
             return Self(yearlyFrom: from, through: through)
         default:
+            // A yearly range that begins or ends on February 29, which most years lack.
             let leapDay = CivilDate(year: 2000, month: 2, day: 29) ?? 0.date
             let other = Bool.random(using: &dice) ? leapDay : anyDay(using: &dice)
             return Bool.random(using: &dice)
@@ -143,6 +145,7 @@ extension ReferencePeriod {
         until end: Int,
         using dice: inout SeededGenerator
     ) -> Self {
+        // Half of the periods are widened to whole minutes, which are written without seconds.
         var (from, until) = (start, end)
         if Bool.random(using: &dice) {
             (from, until) = (start.floored(by: 60) * 60, (end.floored(by: 60) + 1) * 60)
@@ -162,6 +165,7 @@ enum ReferenceMoment {
     /// The suffix after a time, and the offset that it states; wall-clock time has no suffix.
     typealias Place = (suffix: String, offsetInSeconds: Int)
 
+    /// Draws wall-clock time, UTC, or an offset of up to 23:59 (1,439 minutes) either way.
     static func place(using dice: inout SeededGenerator) -> (place: Place, isWall: Bool) {
         switch Int.random(in: 0..<4, using: &dice) {
         case 0...1: return (("", 0), true)

@@ -37,6 +37,7 @@ struct ReferencePeriod {
     var until: Int
     var isWall: Bool
 
+    /// The period in seconds of UTC; it is empty if a clock change skips all of it.
     func seconds(by moments: WallMoments) -> Range<Int> {
         guard isWall else { return from..<until }
         let start = moments.second(showing: from)
@@ -58,6 +59,7 @@ struct ReferenceCalendar {
     }
 
     func made() throws(CalendarError) -> DayCalendar {
+        // `DayCalendar` takes the weekdays as a bit mask.
         var calendar = DayCalendar(weekdays: weekdays.reduce(0) { $0 | 1 << UInt8($1) })
         for days in included { calendar.included.append(try CalendarDays(parsing: days.text)) }
         for days in excluded { calendar.excluded.append(try CalendarDays(parsing: days.text)) }
@@ -145,6 +147,7 @@ final class ReferenceRule {
         guard allows(day) else { return false }
         if selects(day) { return true }
         guard let shift else { return false }
+        // Search against the direction of the shift, for a day whose fire would be moved here.
         let step = shift == .next ? -1 : 1
         var other = day + step
         while Self.days.contains(other), !allows(other) {

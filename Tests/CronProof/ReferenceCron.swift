@@ -38,6 +38,7 @@ package struct ReferenceCron {
         return all.joined(separator: " ")
     }
 
+    /// Whether a time field is starred, which decides the default policy for clock changes.
     var isInterval: Bool {
         minute.isStarred || hour.isStarred || second?.isStarred == true
     }
@@ -139,6 +140,7 @@ extension ReferenceCron {
     }
 
     private static func macro(using dice: inout SeededGenerator) -> Self {
+        // Each macro has its hour, day of the month, month and weekday; the minute is always 0.
         let macros = [
             ("@yearly", "0", "1", "1", "*"), ("@annually", "0", "1", "1", "*"),
             ("@monthly", "0", "1", "*", "*"), ("@weekly", "0", "*", "*", "0"),

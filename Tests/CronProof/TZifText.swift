@@ -22,6 +22,7 @@ package struct TZifText {
     /// A zone whose clocks change once, in 2020, and by any amount.
     static func oneShift(seconds: Int32, at time: Int64 = 1_583_820_000) -> [UInt8] {
         var file = TZifText()
+        // Start at UTC-11 or UTC+12, so that even a shift of a day gives a realistic offset.
         file.initialOffset = 3_600 * (seconds > 0 ? -11 : 12)
         file.changes = [(time, file.initialOffset + seconds)]
         return file.bytes
@@ -45,7 +46,7 @@ package struct TZifText {
             + counts.flatMap { Self.number(Int64($0), size: 4) }
     }
 
-    /// Every change has a type of its own, behind the initial one.
+    /// The data block, in which type 0 is the initial offset, and change `n` has type `n + 1`.
     private func block(timeSize: Int) -> [UInt8] {
         let times = changes.flatMap { Self.number($0.time, size: timeSize) }
         let types = (0..<changes.count).map { UInt8($0 + 1) }

@@ -11,7 +11,7 @@ struct WallHistory {
     /// What the wall shows at each tick, in ticks since 1970.
     let walls: [Int]
     private let lowest: Int
-    /// The ticks that show each wall time from `lowest` on.
+    /// The ticks that show each wall time from `lowest` on: none in a gap, several in an overlap.
     private let passes: [[Int]]
 
     init(of ticks: Range<Int>, unit: Int, offsetInSeconds: (Int) -> Int) {
@@ -34,7 +34,7 @@ struct WallHistory {
     /// When something that is scheduled for `wall` fires, as the dialect specifies.
     func fires(at wall: Int, by policy: ReferenceShiftPolicy) -> [Int] {
         let shown = passes(of: wall)
-        // More than three hours apart: a correction of the calendar, not of the clock.
+        // A shift of more than three hours corrects the calendar: it is neither gap nor overlap.
         let longestShift = 3 * 3_600 / unit
         switch policy.overlap {
         case _ where shown.isEmpty:
@@ -58,6 +58,7 @@ struct WallHistory {
     /// That is the first existing wall time that lies a whole number of minutes after `wall`.
     private func madeUp(_ wall: Int, unlessLongerThan longestShift: Int) -> [Int] {
         guard wall > lowest, wall < lowest + passes.count else { return [] }
+        // Widen `start..<end` to the whole gap around `wall`.
         var (start, end) = (wall, wall)
         while passes(of: start - 1).isEmpty { start -= 1 }
         while passes(of: end).isEmpty { end += 1 }
@@ -83,6 +84,8 @@ struct ReferenceShiftPolicy {
     var makesUp: Bool
     var overlap: Overlap
 
+    /// Fills in the defaults: an interval skips a gap and fires in both passes of an overlap, while
+    /// any other schedule makes up for a gap and fires in the first pass.
     init(_ policy: ClockChangePolicy, isInterval: Bool) {
         makesUp =
             switch policy.gap {

@@ -5,7 +5,9 @@ import Testing
 import Vocabulary
 
 @Suite struct `An untrusted crontab` {
-    /// With this much in each job, the limit of 64 KiB is exceeded at line 16.
+    /// A text that makes a line count as about 4,300 bytes, so that line 16 exceeds 64 KiB.
+    ///
+    /// That holds both for a line that assigns it and for a job that inherits it.
     private let long = String(repeating: "x", count: 4_000)
 
     private func lines(_ count: Int) -> String {

@@ -90,6 +90,7 @@ import Vocabulary
         for seed in UInt64(0)..<20_000 {
             var random = SeededGenerator(seed: seed)
             var bytes = original
+            // Each of one to four changes overwrites a byte or cuts off the rest; 0x5B is `[`.
             for _ in 0...Int.random(in: 0..<4, using: &random) {
                 let index = Int.random(in: bytes.indices, using: &random)
                 if Bool.random(using: &random) {
@@ -99,7 +100,7 @@ import Vocabulary
                     if bytes.isEmpty { bytes = [0x5B] }
                 }
             }
-            _ = try? YAML.parse(bytes)
+            _ = try? YAML.parse(bytes)  // The YAML parser must not crash either.
             guard let value = try? JSON.parse(bytes) else { continue }
             accepted += 1
             let written = JSON.bytes(value)
@@ -142,6 +143,7 @@ import Vocabulary
 extension Value {
     /// Any value whose numbers are not whole, so that they come back as what they were.
     static func random(depth: Int, using random: inout SeededGenerator) -> Value {
+        // At depth 0, the cases for arrays and objects are out of range.
         switch Int.random(in: 0..<(depth > 0 ? 8 : 5), using: &random) {
         case 0: return .null
         case 1: return .bool(.random(using: &random))

@@ -18,6 +18,7 @@ import Testing
             named: "json-messages.txt"
         )
         #expect(throws: DocumentError(.notUTF8, line: 1, column: 2)) {
+            // The bytes are `["`, an invalid byte, and `"]`.
             try JSON.parse([0x5B, 0x22, 0xFF, 0x22, 0x5D])
         }
     }

@@ -41,6 +41,7 @@ import Vocabulary
             let values: [Value] = [["a": text, "b": [text, [text], ["c": text]]], [text]]
             let written = values.map { "---\n" + YAML.text($0) }.joined()
             let read = try? YAML.parse(Array(written.utf8))
+            // The absence of quotes shows that every text was written as a block.
             try #require(!written.contains("\""), "seed \(seed):\n\(written)")
             try #require(
                 read?.map { JSON.bytes($0) } == values.map { JSON.bytes($0) },

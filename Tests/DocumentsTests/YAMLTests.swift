@@ -25,6 +25,7 @@ import Vocabulary
         #expect(try YAML.parse(Array("a: \(text)".utf8)) == [["a": .string(text)]])
     }
 
+    /// The two empty documents are omitted from the result.
     @Test func `reads a manifest of several documents`() throws {
         let text = """
             # a comment
@@ -157,6 +158,7 @@ import Vocabulary
     }
 
     @Test func `a character that only looks like a space is reported first`() {
+        // These have a no-break space and an ideographic space, whose code the error must name.
         for text in ["kind: job\nname:\u{A0}a\n", "a: 1\nspec:\n \u{3000}b: 1\n  c: 2\n"] {
             let error = #expect(throws: DocumentError.self) { try YAML.parse(Array(text.utf8)) }
             #expect(error?.description.contains("U+") == true, "\(error.map { "\($0)" } ?? "")")

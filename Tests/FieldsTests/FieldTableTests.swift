@@ -91,6 +91,7 @@ private struct Car: Document, Equatable {
         ]
         #expect(
             faults(of: value) == [
+                // A JSON pointer writes a slash in a name as `~1`.
                 #"#/car/a~1b there is no field "a/b": valid fields are "#
                     + Car.table.names.joined(separator: ", "),
                 #"#/car/sets there is no field "sets": did you mean seats?"#,
@@ -125,6 +126,7 @@ private struct Car: Document, Equatable {
         // An invalid optional field keeps its default; an invalid required one yields no document.
         #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
         #expect(read(["name": 7, "rent": 1]) == nil)
+        // One valid alternative is required too: `rent` is out of range here, and then missing.
         #expect(read(["name": "a", "rent": 0]) == nil)
         #expect(read(["name": "a"]) == nil)
     }
@@ -152,6 +154,7 @@ private struct Car: Document, Equatable {
 
     @Test func `describes each field with its default, and names it by its property`() {
         let fields = Car.table.descriptions
+        // The fields are name, paint, drivers, seats, passengers, price, rent, cylinders, warm_up.
         #expect(fields.map(\.defaultValue) == [nil, "red", nil, 2, 0, nil, nil, 4, nil])
         #expect(fields.filter { $0.presence == .required }.map(\.name) == ["name"])
         #expect(Car.table.names(with: .scheduling) == ["name"])

@@ -43,9 +43,9 @@ package struct EventOrder {
     }
 
     private var heap: [Mark] = []
-    private var free: [Int] = []
-    private var count: UInt64 = 0
-    private var places = 0
+    private var free: [Int] = []  // The slots of popped entries, which are reused.
+    private var count: UInt64 = 0  // How many entries were ever added; it breaks ties.
+    private var places = 0  // How many slots exist, used or free.
 
     package init() {}
 

@@ -13,7 +13,7 @@ package enum Fault: String, CaseIterable, Sendable {
     case cut
     /// The cluster falls in two, one part without the store.
     case partition
-    /// Longer packets vanish.
+    /// At times, packets of more than 600 bytes are lost.
     case small
     /// Some directions lose half of what they carry.
     case links
@@ -48,7 +48,7 @@ package enum Fault: String, CaseIterable, Sendable {
     /// Many commits at once, large ones among them.
     case burst
 
-    /// What makes healthy nodes unreachable, so that others may rightly call them failed.
+    /// The faults that can cut off a healthy node, so that it may rightly be declared failed.
     static let cutting: Set<Self> = [
         .oneway, .cut, .partition, .small, .links, .streams, .starve, .clone, .delay,
     ]

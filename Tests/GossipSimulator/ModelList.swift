@@ -14,7 +14,7 @@ package struct ModelList {
     /// Every position this copy ever had, oldest first.
     package private(set) var history: [Position] = [.start]
 
-    /// What this copy refuses to take from members, as a damaged batch would be.
+    /// The revisions whose batches this copy refuses from members, as if they were damaged.
     package var refused: Set<Revision> = []
     /// How often it had to refuse.
     package private(set) var refusals = 0
@@ -95,7 +95,7 @@ package struct ModelList {
         )
     }
 
-    /// Loses the last `count` commits, as a failover may.
+    /// Loses the last `count` commits, as a failover may, by replaying the rest on an empty list.
     package mutating func loseTail(_ count: Int) {
         let kept = Array(log.dropLast(count))
         self = ModelList()

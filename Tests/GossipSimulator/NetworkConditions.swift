@@ -8,13 +8,13 @@ package struct NetworkConditions: Equatable, Sendable {
     package var loss: Double
     /// The share of packets that arrive twice.
     package var duplication: Double
-    /// In microseconds; a wide range reorders.
+    /// The delay of a packet in microseconds; a wide range makes packets arrive out of order.
     package var latency: ClosedRange<Int>
     /// Every stream fails.
     package var isStreamLost: Bool
-    /// Longer packets vanish.
+    /// The size in bytes above which a packet is dropped.
     package var longest: Int
-    /// The most extra latency, in microseconds, that each direction of each pair has of its own.
+    /// The upper bound, in microseconds, of a fixed extra delay that differs for each ``Link``.
     package var spread: Int
     /// The share of directions that lose half of what they carry.
     package var badLinks: Double
@@ -48,7 +48,7 @@ package struct Link: Hashable, Sendable {
         self.to = to
     }
 
-    /// The same number for the same direction under the same seed, evenly spread below 1.
+    /// A number in `0..<1` that looks random, but depends only on the link and `seed`.
     func randomFraction(_ seed: UInt64) -> Double {
         let mixed = SeededGenerator.mixed(seed ^ UInt64(from) << 32 ^ UInt64(to))
         // The top 53 bits are as many as a `Double` holds exactly.

@@ -4,6 +4,7 @@ internal import Gossip
 internal import Vocabulary
 
 extension Scenario {
+    /// The most stream requests that a node may have in progress.
     private static let exchangeLimit = 64
 
     /// During faults: queues are short, and nothing moves backwards.
@@ -47,15 +48,16 @@ extension Scenario {
         checkClocks()
     }
 
-    /// A clock that is wrong is found so by its owner.
+    /// Checks that each node has measured the error of its own clock to within 30 ms.
     private func checkClocks() {
-        // A node that was starved of CPU probes less often for a while, having measured its own
-        // lateness.
+        // Skip scenarios that disturb probes or their timing. For example, a node that was starved
+        // of CPU probes less often for a while.
         guard faults.contains(.clock), cluster.live.count >= 5,
             Set([.starve, .stall, .delay]).isDisjoint(with: faults)
         else { return }
         for node in cluster.live {
-            // The offset from the node's clock to the true time, which begins at this instant.
+            // The offset from the node's clock to the true time. The constant is the wall time at
+            // which every simulation starts; see `SimulatedNode.wallClock(at:)`.
             let expected = node.wallClock(at: cluster.time).duration(
                 to: Instant(unixMilliseconds: 1_763_702_400_000)
                     .advanced(by: cluster.time.sinceBoot)

@@ -47,6 +47,7 @@ extension Scenario {
         switch fault {
         case .loss:
             let loss = [0, 0.01, 0.05, 0.1, 0.3][draw(0...4)]
+            // A loss above 5% turns off the check that no live member is declared failed.
             if loss > 0.05 { isLossHigh = true }
             cluster.conditions.loss = loss
         case .delay:
@@ -68,6 +69,7 @@ extension Scenario {
             cluster.cuts.insert(link)
             scheduledRepairs[end, default: []].append { [cluster] in cluster.cuts.remove(link) }
         case .cut:
+            // Unlike the other two, this fault has no scheduled repair, and lasts until `heal()`.
             cluster.cut(nodes[0], nodes[1])
         case .partition:
             for index in nodes.prefix(draw(1...nodes.count - 1)) {
@@ -122,6 +124,7 @@ extension Scenario {
         }
     }
 
+    /// Starts, at most once, a second process with a live node's name and a nearby boot epoch.
     private func clone() {
         guard cluster.nodes.count == originalCount, happens(oneIn: 6), let node = anyLive() else {
             return
@@ -132,6 +135,7 @@ extension Scenario {
         cluster.start(cluster.nodes.count - 1)
     }
 
+    /// Sends a kill order from one live node to another that it knows, and records it for checks.
     private func kill() {
         guard happens(oneIn: 2), let sender = anyLive(), let target = anyLive(),
             sender.index != target.index, target.index < originalCount,

@@ -7,7 +7,7 @@ internal import Vocabulary
 package struct ScenarioOutcome: Equatable, Sendable {
     /// The invariants that were violated.
     package var violations: [String]
-    /// The same for the same scenario, always.
+    /// A digest of everything that was sent and when, which is equal for runs of the same scenario.
     package var trace: UInt64
     package var nodes: Int
     package var faults: [Fault]
@@ -51,6 +51,7 @@ package final class Scenario {
     ///   - nodes: How many; otherwise drawn, mostly few.
     ///   - faults: Which troubles; otherwise drawn.
     package init(seed: UInt64, nodes: Int? = nil, faults: [Fault]? = nil) {
+        // The arbitrary constant makes this generator differ from one with the plain seed.
         var chance = SeededGenerator(seed: seed ^ 0x05CE_0A21_05CE_0A21)
         // One cluster in ten is large, and each fault is chosen with a probability of one in four.
         let isLarge = Int.random(in: 0..<10, using: &chance) == 0
@@ -74,6 +75,7 @@ package final class Scenario {
         prepare()
         for index in cluster.nodes.indices {
             cluster.start(index)
+            // Nodes start in groups of three.
             if index % 3 == 2 { cluster.run(for: .milliseconds(draw(0...300))) }
         }
         cluster.run(for: .milliseconds(draw(0...5_000)))
@@ -128,6 +130,7 @@ package final class Scenario {
         let isBurst = faults.contains(.burst) && happens(oneIn: 5)
         for _ in 0..<(isBurst ? draw(10...60) : 1) {
             let size = isBurst && happens(oneIn: 10) ? 20_000 : 100
+            // A writer must be in partition 0, which has the store, and neither frozen nor busy.
             let writers = cluster.live.filter {
                 $0.partitionID == 0 && $0.away(at: cluster.time) == nil
             }

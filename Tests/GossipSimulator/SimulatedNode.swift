@@ -10,6 +10,7 @@ package final class SimulatedNode {
         case event(GossipEvent)
         case bytes([UInt8], from: PeerAddress)
         case apply([ChangeBatch])
+        /// A request with its number, and the index and `life` of the node that sent it.
         case request(UInt64, StreamRequest, from: Int, life: Int)
         /// The periodic turn at which it may read the store's change log.
         case tail
@@ -43,7 +44,7 @@ package final class SimulatedNode {
     package var frozenUntil: MonotonicInstant?
     /// How long the node is busy with each item that it handles.
     package var serviceTime = Duration.zero
-    /// It sends what an older release does not know.
+    /// Whether it acts as a newer release, and sends what an older one does not know.
     package var isNewer = false
     /// One packet in this many has a frame that an older release must refuse; 0 means none.
     package var criticalEvery = 0
@@ -58,10 +59,13 @@ package final class SimulatedNode {
     package internal(set) var storeAsked = 0
     var busyUntil: MonotonicInstant?
     var inbox: [Item] = []
+    /// Whether a `resume` item is already scheduled.
     var isResumePlanned = false
+    /// Since when its list has differed from the store's, while it can reach the store.
     var behindSince: MonotonicInstant?
     /// The number of consecutive `tail` items at which it knew no other member.
     var isolatedTurns = 0
+    /// The number of packets sent, which `criticalEvery` counts.
     var sent = 0
     /// How often in a row it asked to be woken at once, and when last.
     var immediateWakeUps = 0

@@ -17,7 +17,7 @@ extension Simulator {
     package func crash(_ index: Int) {
         let node = nodes[index]
         node.isUp = false
-        node.life += 1
+        node.life += 1  // Whatever is still on its way to the old process is dropped.
         node.inbox = []
         node.isResumePlanned = false
         node.busyUntil = nil
@@ -27,6 +27,8 @@ extension Simulator {
     }
 
     /// A new process with the old disk, or with an empty one, maybe somewhere else.
+    ///
+    /// Unless `contacts` are given, it joins through the first two nodes.
     package func restart(
         _ index: Int,
         keepsList: Bool,
@@ -74,6 +76,8 @@ extension Simulator {
         let node = nodes[index]
         let batch = commitSilently(body: body)
         node.reached.append((batch.position, time))
+        // `asTruth` accepts a batch from the store even if the list refuses it from peers.
+        // A list that the batch does not continue catches up from the store instead.
         switch node.list.apply([batch], asTruth: true) {
         case .applied: perform(.published(batch), on: node)
         case .gap, .diverged, .failed, .refused: readStore(node)
@@ -98,6 +102,7 @@ extension Simulator {
 
     /// Brings the node's copy to where the store is, as a tailer does.
     func readStore(_ node: SimulatedNode) {
+        // If the store's log does not continue the node's list, a snapshot replaces the list.
         let outcome =
             store.changes(after: node.list.position.revision, limit: .max)
             .map { node.list.apply($0, asTruth: true) } ?? .gap(have: node.list.position)
@@ -117,7 +122,9 @@ extension Simulator {
     /// How many calls of `tail` a node spends without peers before it looks for them in the store.
     private static let isolatedTurnLimit = 20
 
-    /// Tailers read the store's log at once; others once they have been behind for a second.
+    /// Schedules the node's next call, and lets it read the store's log if it is behind.
+    ///
+    /// Tailers read at once; others once they have been behind for a second.
     func tail(_ node: SimulatedNode) {
         let period = nodes.count > 100 ? Duration.seconds(2) : .milliseconds(300)
         add(.tail, to: node, at: time.advanced(by: period))

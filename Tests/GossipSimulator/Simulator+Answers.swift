@@ -10,7 +10,7 @@ extension Simulator {
     package var areViewsEqual: Bool {
         let live = self.live
         guard let first = live.first else { return true }
-        // Cheap, and mostly enough to say no.
+        // Comparing digests and counts is cheap, and finds most differences.
         let digest = first.machine.rosterDigest
         guard live.allSatisfy({ $0.machine.rosterDigest == digest }),
             live.allSatisfy({ $0.machine.presentCount == live.count })
@@ -38,6 +38,7 @@ extension Simulator {
         live.allSatisfy { $0.machine.gauges.broadcasts + $0.machine.gauges.newcomers == 0 }
     }
 
+    /// Whether every live node's copy of the job list has the store's position and records.
     package var areListsEqual: Bool {
         live.allSatisfy {
             $0.list.position == store.position && $0.machine.position == store.position

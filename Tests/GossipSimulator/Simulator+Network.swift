@@ -75,6 +75,9 @@ extension Simulator {
         return place
     }
 
+    /// Sends `request` on a stream as the exchange `number`, whose result arrives as an event.
+    ///
+    /// Requests and replies are encoded and decoded, so that the codec is tested too.
     func ask(
         _ number: UInt64,
         _ request: StreamRequest,
@@ -97,6 +100,9 @@ extension Simulator {
         later(.event(.exchangeFailed(number)), node.index, node.life, after: .seconds(2))
     }
 
+    /// Answers `request` on `node`; `life` identifies the process of `asker` that sent it.
+    ///
+    /// A request about rosters goes to the gossip machine, whose reply `answer(_:_:)` sends.
     func serve(
         _ request: StreamRequest,
         number: UInt64,
@@ -138,6 +144,7 @@ extension Simulator {
         later(.event(.responded(number, coded)), asker, life)
     }
 
+    /// Copies a peer's whole job list to `node` in one step, if its revision exceeds `above`.
     func install(
         _ number: UInt64,
         from address: PeerAddress,

@@ -35,7 +35,7 @@ package final class Simulator {
     var chance: SeededGenerator
     /// The index of the node at each address.
     var places: [PeerAddress: Int] = [:]
-    /// Who is waiting for the answer to each request about the roster.
+    /// For each open roster request: the asking node, its process, and its own request number.
     var rosterRequests: [UInt64: (asker: Int, life: Int, number: UInt64)] = [:]
     var rosterRequestCount: UInt64 = 0
     private var eventQueue = EventQueue<(node: Int, life: Int, item: SimulatedNode.Item)>()
@@ -143,6 +143,7 @@ package final class Simulator {
             node.isResumePlanned = false
             return resume(node)
         }
+        // An item waits while the node is frozen or busy, and behind items that already wait.
         guard node.away(at: time) == nil, node.inbox.isEmpty else { return keep(entry.item, node) }
         process(entry.item, on: node)
     }
@@ -275,7 +276,9 @@ package final class Simulator {
         eventQueue.add((node.index, node.life, item), at: max(due, time).nanoseconds)
     }
 
-    /// Lets `item` happen in `delay`, or when the network has carried it.
+    /// Schedules `item` after `delay`, or after a random network latency if that is `nil`.
+    ///
+    /// The item is dropped if the node has restarted since its process number `life`.
     func later(
         _ item: SimulatedNode.Item,
         _ node: Int,

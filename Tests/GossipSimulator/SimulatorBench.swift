@@ -41,7 +41,7 @@ package enum SimulatorBench {
         let cluster = Simulator(count, seed: seed, seeds: 3)
         cluster.startAll()
         let joined = cluster.run(until: \.areViewsEqual, atMost: .seconds(60))
-        // Updates that are still being gossiped.
+        // Wait for the updates that are still being gossiped, so that they are not measured.
         _ = cluster.run(until: \.isQuiet, atMost: .seconds(60))
         let settled = clock.now
         let (events, packets, bytes) = (cluster.events, cluster.packets, cluster.bytes)
@@ -66,8 +66,10 @@ package enum SimulatorBench {
         )
     }
 
-    /// An event loop that knows no protocol: each event is taken from the heap, and one comes in
-    /// its place; a packet's bytes are copied when it is sent and when it arrives.
+    /// Runs an event loop without any protocol, as a baseline for the simulator's speed.
+    ///
+    /// The heap always holds `depth` events: each one that is taken is replaced by a later one, at
+    /// a random time. A packet's bytes are copied when it is sent and when it arrives.
     private static func run(events: Int, packets: Int, of size: Int, depth: Int) {
         var eventQueue = EventQueue<(node: Int, life: Int, bytes: [UInt8])>()
         var chance = SeededGenerator(seed: 1)

@@ -125,6 +125,10 @@ import Vocabulary
         #expect(cluster.areListsEqual)
     }
 
+    /// Drives one new member by hand: it learns that `n0` is ahead, and asks it for the changes.
+    ///
+    /// They are compacted, so it installs a snapshot. By the time that is reported, it has a newer
+    /// batch, and must not go back to the snapshot's position.
     @Test func `are never delivered twice, even if an install is reported late`() {
         let cluster = Simulator(3, seed: 9)
         cluster.startAll()
@@ -212,6 +216,7 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(3))
         for round in 0..<200 {
+            // Every seventh change is too large for a packet, and must be fetched from a member.
             cluster.commit(on: round % 6, body: round % 7 == 0 ? 9_000 : 100)
             cluster.run(for: .milliseconds(60))
         }
@@ -232,7 +237,8 @@ import Vocabulary
             cluster.run(for: .seconds(3))
         }
         let node = cluster.nodes[3]
-        // One refusal, one note, some requests at growing intervals, and no progress past it.
+        // Member 3 treats the first batch as damaged. It refuses and reports it once, and then asks
+        // only the store, at growing intervals. It stays behind while the store is down.
         #expect(node.list.refusals == 1)
         #expect(node.notes.count { $0 == .quarantined(poison) } == 1)
         #expect((4...10).contains(node.storeAsked))
@@ -340,6 +346,7 @@ import Vocabulary
                 if case .settled(let part) = signal { part } else { [] }
             }
             #expect(Set(settled) == Set(shards))
+            // The shards may arrive in several signals, but none of them twice.
             #expect(settled.count == shards.count)
             #expect(cluster.nodes[index].delivered.contains(.pendingStarts))
         }

@@ -45,7 +45,7 @@ import Vocabulary
     @Test func `may have more fields than this release knows`() throws {
         let frame = Frame.signalAck(7)
         var bytes = PacketCodec.encode([frame])
-        // A longer body: the length grows by two, two bytes follow.
+        // Byte 2 is the frame's length, after the version and the kind. Add two unknown bytes.
         bytes[2] += 2
         #expect(try PacketCodec.decode(bytes + [0xAA, 0xBB]) == [frame])
     }
@@ -131,6 +131,7 @@ import Vocabulary
         cluster.run(for: .seconds(1))
         let before = cluster.nodes[0].machine.members.first { $0.name == NodeName("n0") }
         guard var lie = before else { return #expect(Bool(false), "n0 does not know itself") }
+        // Refuting this uses up the last incarnation, and the change of flags needs one more.
         lie.version.incarnation = .max - 1
         lie.version.state = .failed
         let claim = Frame.statement(Statement(lie, by: NodeName("n1")))
@@ -154,6 +155,7 @@ import Vocabulary
         }
         let head = Position(revision: Revision(epoch: 1, sequence: 9), digest: .zero)
         var asked: [PeerAddress] = []
+        // Two peers announce a newer job list. Every pull fails, during 400 steps of 5 ms.
         for name in ["n1", "n2"] {
             guard let peer = member(name) else { continue }
             let sender = Sender(name: peer.name, bootEpoch: peer.bootEpoch, position: head)

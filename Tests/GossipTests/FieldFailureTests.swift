@@ -49,6 +49,7 @@ import Vocabulary
         cluster.crash(2)
         cluster.run(for: .seconds(300))
         #expect(cluster.member(2, seenBy: 1) == nil)
+        // Without contacts it must wait to be redialled, which happens at least every 10 s.
         cluster.restart(2, keepsList: true, contacts: [])
         #expect(cluster.run(until: \.areViewsEqual, atMost: .seconds(13)) != nil)
     }
@@ -84,6 +85,7 @@ import Vocabulary
         let cluster = joined(5, seed: 3)
         for index in 0..<3 { cluster.sendEvent(.leave, on: index) }
         cluster.run(for: .seconds(3))
+        // Members 3 and 4 are cut off, so they miss the return of the other three.
         for index in 3..<5 { cluster.nodes[index].partitionID = 1 }
         for index in 0..<3 { cluster.restart(index, keepsList: true) }
         cluster.run(for: .seconds(60))
@@ -110,6 +112,7 @@ import Vocabulary
     /// Elsewhere: a firewall that passes only TCP.
     @Test func `members without datagrams join, refute a suspicion and leave`() {
         let cluster = Simulator(3, seed: 4, seeds: 2)
+        // All datagrams are lost, but streams still work.
         cluster.conditions.loss = 1
         for index in 0..<3 { cluster.start(index) }
         cluster.run(for: .seconds(30))
@@ -158,6 +161,7 @@ import Vocabulary
                 about:
                     "n\(Int.random(in: 1..<5, using: &chance))",
                 at: "10.0.0.1:7946",
+                // A new boot epoch every 100 rounds keeps the updates from all being stale.
                 boot: 1_000 + UInt64(round / 100),
                 state
             )
@@ -189,6 +193,7 @@ import Vocabulary
                 ("key-\($0)", String(repeating: "x", count: 400))
             }
         )
+        // The 1,600 bytes of tags exceed the 1,190 bytes of a packet.
         let frame = statement(about: "n9", .alive, by: "n1", tags: tags)
         cluster.sendEvent(.packet([frame], from: stranger), on: 0)
         cluster.run(for: .milliseconds(300))

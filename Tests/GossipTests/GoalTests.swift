@@ -68,6 +68,7 @@ import Vocabulary
             let cluster = joined(UInt64(place + 1))
             for index in 25..<50 { cluster.nodes[index].partitionID = 1 }
             cluster.run(for: .seconds(seconds))
+            // Members of different halves have declared each other failed.
             #expect(cluster.state(of: 40, seenBy: 3) == .failed)
             for index in 25..<50 { cluster.nodes[index].partitionID = 0 }
             let took = cluster.run(until: \.areViewsEqual, atMost: .seconds(5))

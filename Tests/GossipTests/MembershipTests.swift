@@ -111,6 +111,7 @@ import Vocabulary
             var isOwnSideTrusted = true
             let took = cluster.run(
                 until: { cluster in
+                    // Each pair is on one side of the partition: nodes 0 to 3, or 4 to 7.
                     for (one, other) in [(0, 1), (2, 3), (4, 5), (6, 7), (3, 0), (5, 6)] {
                         isOwnSideTrusted =
                             isOwnSideTrusted && cluster.state(of: one, seenBy: other) != .failed
@@ -132,6 +133,7 @@ import Vocabulary
             cluster.startAll()
             cluster.run(for: .seconds(5))
             for index in 2..<4 { cluster.nodes[index].partitionID = 1 }
+            // Each seed heals the partition at another moment.
             cluster.run(for: .seconds(20 + Int(seed)))
             #expect(cluster.state(of: 2, seenBy: 0) == .failed)
             for index in 2..<4 { cluster.nodes[index].partitionID = 0 }
@@ -153,6 +155,7 @@ import Vocabulary
 
     @Test func `finds a seed that starts long after the cluster and knows no peers`() {
         let cluster = Simulator(4, seed: 16)
+        // Node 3 is the seed, a configured contact of the others, and is not started at first.
         let seed = cluster.nodes[3].address
         for index in 0..<3 {
             let node = cluster.nodes[index]
@@ -256,6 +259,7 @@ import Vocabulary
         var machine = GossipMachine(me: mine, contacts: [], position: .start, seed: 1)
         let now = MonotonicInstant(sinceBoot: .seconds(100))
         _ = machine.handle(.start, at: now)
+        // The member has heard from `n1` only once when it leaves.
         let guest = Statement(Simulator.member(name, address, bootEpoch: 5), by: name)
         _ = machine.handle(.packet([.statement(guest)], from: address), at: now)
         let actions = machine.handle(.leave, at: now)
@@ -311,9 +315,10 @@ import Vocabulary
         }
         #expect(isAbout(seen(2, by: 0), 700))
         #expect(isAbout(seen(1, by: 0), 0))
+        // A machine's own `clockOffset` is how far the other clocks are ahead of its own.
         #expect(isAbout(cluster.nodes[0].machine.clockOffset, 0))
         #expect(isAbout(cluster.nodes[2].machine.clockOffset, -700))
-        // Its clock is put right by a jump; it need not measure everybody again to know.
+        // The clock of node 2 jumps to the right time, and the node adjusts its offset at once.
         cluster.nodes[2].clockOffset = .zero
         cluster.run(for: .milliseconds(600))
         #expect(isAbout(cluster.nodes[2].machine.clockOffset, 0))
@@ -327,6 +332,7 @@ import Vocabulary
 
     @Test func `reports another process with the same name, and does not flap`() {
         let cluster = Simulator(4, seed: 12)
+        // Node 3 runs at its own address, but under the name of node 1.
         let twin = Simulator.member(
             NodeName("n1"),
             PeerAddress("10.0.0.3:7946"),

@@ -123,7 +123,7 @@ extension Publisher.Sent {
         #expect(pushes.allSatisfy { $0.batches == [batch] && $0.at == before })
         let addresses = pushes.map(\.address)
         #expect(Set(addresses).count == addresses.count)
-        // Three by chance, and the neighbour in the ring.
+        // Three members are chosen at random, and the fourth is the next one by name.
         #expect(addresses.count == 4)
         #expect(!addresses.contains(PeerAddress("10.0.0.0:1")))
     }
@@ -212,9 +212,11 @@ extension Publisher.Sent {
         cluster.startAll()
         cluster.run(for: .seconds(5))
         let before = cluster.packets
+        // All changes are committed through the node with index 3.
         for _ in 0..<count { cluster.commit(on: 3) }
         let took = cluster.run(until: { $0.areListsEqual }, atMost: .seconds(3))
         #expect(took != nil)
+        // Gossip alone has delivered the changes, without a read of the store.
         #expect(cluster.nodes.allSatisfy { $0.storeAsked == 0 })
         // Sharing packets is what makes a flood cheaper than as many single changes.
         let each = (cluster.packets - before) / count

@@ -28,6 +28,7 @@ import Testing
         #expect(try few.allows(bytes("192.168.1.1")))
         #expect(try !few.allows(bytes("8.8.8.8")))
         #expect(try !few.allows(bytes("2001,db8,0,0,0,0,0,1")))
+        // Between networks of the same size, `deny` wins.
         let both = try AddressRule("allow 10.0.0.0/8, deny 10.0.0.0/8")
         #expect(try !both.allows(bytes("10.0.0.1")))
     }
@@ -38,10 +39,11 @@ import Testing
             "169.254.169.254", "169.254.0.1", "fe80,0,0,0,0,0,0,1", "fd00,ec2,0,0,0,0,0,254",
             "100.100.100.200", "168.63.129.16", "fd20,ce,0,0,0,0,0,254", "0.0.0.0",
             "0,0,0,0,0,0,0,0",
-            // The same ones, dressed up as addresses of version 6.
+            // 169.254.169.254 (a9fe,a9fe) in IPv6: mapped, NAT64, 6to4 and IPv4-compatible.
             "0,0,0,0,0,ffff,a9fe,a9fe", "64,ff9b,0,0,0,0,a9fe,a9fe", "2002,a9fe,a9fe,0,0,0,0,1",
             "0,0,0,0,0,0,a9fe,a9fe",
-            // Behind prefixes of 48, 56, 64 and 96 bits of a translator of one's own.
+            // The same behind local NAT64 prefixes of 48, 56, 64 and 96 bits, which place the
+            // IPv4 address differently (RFC 6052).
             "64,ff9b,1,a9fe,a9,fe00,0,0", "64,ff9b,1,a9,fe,a9fe,0,0",
             "64,ff9b,1,0,a9,fea9,fe00,0", "64,ff9b,1,2,3,4,a9fe,a9fe",
         ] {
@@ -53,6 +55,7 @@ import Testing
         let asked = try AddressRule("allow 169.254.169.254")
         #expect(try asked.allows(bytes("169.254.169.254")))
         #expect(try !asked.allows(bytes("169.254.169.253")))
+        // `allow all` is wider than the built-in denial, so it does not lift it.
         #expect(try !AddressRule("allow all").allows(bytes("169.254.169.254")))
     }
 
@@ -94,7 +97,7 @@ import Testing
             return
         }
         #expect(asked.withLock { $0 } == 0)
-        // Another caller may, and the connection is kept.
+        // The default rule allows the request, and its connection stays open for reuse.
         call.addresses = AddressRule()
         #expect(await problem(call, client) == nil)
         call.addresses = try AddressRule("deny 127.0.0.0/8 ::1")
@@ -103,6 +106,7 @@ import Testing
             return
         }
         #expect(asked.withLock { $0 } == 1)
+        // A redirect does not lead around the rule either.
         var away = HTTPCall(url: "http://127.0.0.1:\(server.port)/away", proxy: .none)
         away.redirectLimit = 3
         away.addresses = try AddressRule("deny 127.0.0.2")
@@ -122,6 +126,7 @@ import Testing
         var call = HTTPCall(url: "http://127.0.0.1:\(server.port)/", proxy: .none)
         call.maximumResponse = 1 << 30
         call.flowControl = valve
+        // Every chunk closes the valve, so the transfer goes on only as the loop below opens it.
         let request = Task { [call] in
             try await client.stream(call) { event in
                 guard case .chunk(let bytes) = event else { return }

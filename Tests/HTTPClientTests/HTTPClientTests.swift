@@ -132,7 +132,7 @@ import Testing
             times.withLock { $0.append(.now) }
             stream.received()
         }
-        // A chunk held back for Nagle's sake would cost 40 ms or more in every round; a busy
+        // A chunk that Nagle's algorithm holds back would cost 40 ms or more in every round; a busy
         // machine delays some rounds, but not the quickest.
         let rounds = times.withLock { zip($0.dropFirst(), $0).map { $0 - $1 } }
         #expect(rounds.count == 99)
@@ -178,6 +178,7 @@ import Testing
         await #expect(throws: HTTPClientError(.cancelled, url: url + "/")) {
             try await request.value
         }
+        // This task is cancelled before it sends anything.
         let early = Task { [client] in
             unsafe withUnsafeCurrentTask { unsafe $0?.cancel() }
             return try await client.send(HTTPCall(url: url))
@@ -199,7 +200,8 @@ import Testing
             .timedOut(after: .milliseconds(100)),
             HTTPCall(url: server.url + "/slow", timeout: .milliseconds(100))
         )
-        // On a reused connection the request was sent, so this is no timeout of connecting.
+        // This call leaves a connection open. The next one reuses it, so its error must name the
+        // overall timeout, although the connect timeout is shorter.
         _ = try await client.send(HTTPCall(url: server.url))
         await expect(
             .timedOut(after: .milliseconds(200)),

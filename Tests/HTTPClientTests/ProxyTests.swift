@@ -10,10 +10,12 @@ import Testing
             (["http_proxy": "p"], "http://a.test", "http://p:1080"),
             (["http_proxy": "p"], "https://a.test", nil),
             (["HTTP_PROXY": "p"], "http://a.test", nil),  // Only lowercase counts for HTTP.
+            // The credentials extend to the last `@`, and the description omits them.
             (["HTTPS_PROXY": "https://u:a@b/c@p/"], "https://a.test", "https://p:443"),
             (["http_proxy": "", "ALL_PROXY": "socks5://p:1"], "http://a.test", "socks5://p:1"),
             (["all_proxy": "p", "NO_PROXY": "*"], "http://a.test", nil),
             (["all_proxy": "p", "no_proxy": "x, .A.test"], "http://b.a.TEST.:81", nil),
+            // An exception matches whole labels of a name, and never the end of an address.
             (["all_proxy": "p:1", "no_proxy": "a.test"], "http://ba.test", "http://p:1"),
             (["all_proxy": "p", "no_proxy": "10.0.0.0/8"], "http://10.1.2.3", nil),
             (["all_proxy": "p:1", "no_proxy": "2.3"], "http://10.1.2.3", "http://p:1"),
@@ -39,9 +41,11 @@ import Testing
         let cases: [(String, String, [String], AddressRule.ProxyTarget)] = [
             (strict, good, [], .unchanged),
             (strict, bad, [], .refused(.forbiddenAddress(bad))),
+            // The proxy gets one allowed address, preferably of IPv4.
             (strict, "a", [bad, "2001:db8::1", good], .address(good)),
             (strict, "a", [bad], .refused(.forbiddenAddress(bad))),
             (strict, "a", [], .refused(.cannotResolve(host: "a"))),
+            // A proxy that resolves the name may choose any address, so none may be denied.
             (strict + ", allow proxy-dns", "a", [], .unchanged),
             (strict + ", allow proxy-dns", "a", [good, bad], .refused(.forbiddenAddress(bad))),
             // Under a rule that denies nothing, a proxy from the environment may resolve names.

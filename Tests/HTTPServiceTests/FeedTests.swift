@@ -63,12 +63,13 @@ import Testing
         }
         let slow = RawConnection(port: server.port)
         await slow.write("GET /feed HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+        // While `slow` reads nothing, other requests are answered and the feed has time to run on.
         for _ in 0..<500 {
             #expect(try await client.send(HTTPCall(url: server.url)).text == "quick")
         }
         // The kernel's buffers hold some of the 131 MB, but far from all.
         #expect(stream.count < 1_000)
-        #expect(await slow.drain() > 2_000 * 65_536)
+        #expect(await slow.drain() > 2_000 * 65_536)  // The HTTP head and framing add bytes.
         #expect(stream.count == 2_000)
         slow.close()
         server.stop()
@@ -127,7 +128,7 @@ import Testing
             }
         }
         for stream in streams { await stream.asked.opened() }
-        #expect(threadCount() - before < 50)
+        #expect(threadCount() - before < 50)  // Far fewer than one for each of the 300 feeds.
         let took = ContinuousClock().measure { server.stop() }
         // `stop` would use up the whole grace period if even one feed did not end.
         #expect(took < settings.stopGrace)

@@ -69,8 +69,10 @@ final class FailingStream: HTTPBodyStream {
 
 /// Sends one greeting and then nothing until it is cancelled.
 final class QuietStream: HTTPBodyStream {
+    /// Whether a stopping server ends the body cleanly, rather than cutting it off.
     let isEndless: Bool
     private let hasGreeted = Atomic(false)
+    /// Opens when the server asks for the chunk after the greeting.
     let asked = Gate()
     let cancelled = Gate()
 
@@ -142,7 +144,7 @@ struct RawConnection: Sendable {
         }
     }
 
-    /// Reads until `isEnough` or the end.
+    /// Reads until the end, or until `isEnough` accepts the last 4,096 bytes, and returns all.
     func read(until isEnough: @escaping @Sendable (String) -> Bool) async -> String {
         await onQueue {
             var bytes: [UInt8] = []

@@ -17,6 +17,7 @@ import Testing
         await reader.write("GET /feed HTTP/1.1\r\nHost: a\r\n\r\n")
         await feed.asked.opened()
         var idle: [RawConnection] = []
+        // These exceed the limit of 32, so the server must close some. The feed is the oldest.
         for _ in 0..<100 {
             let connection = RawConnection(port: server.port)
             idle.append(connection)

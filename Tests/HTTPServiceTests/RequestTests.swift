@@ -76,10 +76,11 @@ import Vocabulary
         #expect(answer.header("content-length") == "5" && answer.body.isEmpty)
         let feed = try await client.send(HTTPCall(method: "HEAD", url: server.url + "/stream"))
         #expect(feed.status == 200 && feed.body.isEmpty)
-        // Nobody knows it before it is sent (RFC 9110, 8.6).
+        // A stream's length is not known in advance, so the header is omitted (RFC 9110, 8.6).
         #expect(feed.header("content-length") == nil)
         let next = try await client.send(HTTPCall(url: server.url))
         #expect(next.text == "12345")
+        // The server cancels the stream, whose body it did not need.
         await stream.cancelled.opened()
         server.stop()
     }
@@ -88,6 +89,7 @@ import Vocabulary
         let counter = Counter(target: 200)
         let server = try HTTPServer(settings: HTTPServerSettings()) { request in
             counter.add()
+            // No handler returns until all 200 are running.
             await counter.reached.opened()
             return .text(request.path)
         }
@@ -166,6 +168,7 @@ import Vocabulary
         let headers = [(name: "Accept-Encoding", value: accepted)]
         let long = try await client.send(HTTPCall(url: server.url, headers: headers))
         #expect((long.header("content-encoding") == "gzip") == isPacked)
+        // Compression changes the bytes, so the ETag becomes weak. 1F 8B begins a gzip file.
         #expect(long.header("etag") == (isPacked ? "W/\"1\"" : "\"1\""))
         #expect(isPacked ? long.body.count < 1_000 : long.text == text)
         if isPacked { #expect(long.body.starts(with: [0x1F, 0x8B])) }

@@ -34,8 +34,10 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Dependency lines accumulate, and an empty one resets nothing, so `db.service` stays.
             ("[Unit]\nConflicts=db.service\nConflicts=shutdown.target", .chain),
             ("[Unit]\nRequires=db.service\nRequires=", .chain),
+            // Both exceed Rota's longest kill grace, to which they are shortened.
             ("TimeoutStopSec=5h", .outcome), ("TimeoutStopSec=infinity", .outcome),
         ] as [(String, Difference)]
     )
@@ -44,6 +46,7 @@ import Vocabulary
         #expect(jobs.map(\.differences) == [[kind]])
     }
 
+    /// `TimeoutSec` sets the start timeout too, which limits the whole run of a oneshot service.
     @Test(arguments: ["TimeoutStartSec=1min\nTimeoutSec=5min", "TimeoutSec=1\nTimeoutStartSec=300"])
     func `takes the later of two timeouts`(lines: String) throws {
         let jobs = try ImportKind.systemd.jobs(in: timer + service + "Type=oneshot\n" + lines)

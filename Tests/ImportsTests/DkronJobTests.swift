@@ -4,6 +4,8 @@ import Vocabulary
 @testable import Imports
 
 @Suite struct `A job of Dkron` {
+    /// Imports a plain job named `a`, with the setting at the dotted `path` set to `value`.
+    ///
     /// A path that begins with `shell` or `http` is a setting of that executor.
     private func job(_ path: String, _ value: String) throws -> ImportedJob {
         var steps = path.split(separator: ".")
@@ -25,6 +27,7 @@ import Vocabulary
     }
 
     @Test func `is not shown with a user that an older release has dropped`() {
+        // Release 0.2.0 ignored `su`, so it is shown only if the stored spec has a user.
         let sent: Value = [
             "executor": "shell", "executor_config": ["command": "id", "su": "nobody"],
         ]
@@ -41,6 +44,7 @@ import Vocabulary
             // A Dkron setting and its value, then the Rota field and its value; `nil` means unset.
             ("shell.su", "nobody", "shell.user", "nobody"),
             ("shell.payload", "aGVsbG8=", "shell.input", "hello"),
+            // The job's name is passed in `ENV_JOB_NAME`, beside its own variables.
             ("shell.env", "A=1", "shell.environment.ENV_JOB_NAME", "a"),
             ("shell.cwd", "srv", "shell.directory", "/srv"),
             ("shell.timeout", "0s", "timeout", nil), ("shell.timeout", "1.5h", "timeout", "1h30m"),
@@ -52,6 +56,7 @@ import Vocabulary
             ("schedule", "0 0 0 30 2 *", "schedule", nil),
             ("schedule", "0 0 3 */2 * 1", "schedule", "0 0 3 1-31/2 * 1"),
             (
+                // The fraction is rounded up to a whole second.
                 "schedule", "@at 2030-01-01T09:00:00.123456+01:00", "schedule",
                 "@at 2030-01-01T08:00:01Z"
             ),
@@ -59,6 +64,7 @@ import Vocabulary
             // A label that is too long is dropped.
             ("metadata.note", String(repeating: "x", count: 200), "labels.1", nil),
             ("expires_at", "2030-01-01T09:00:00Z", "last_day", "2030-01-01T09:00:00Z"),
+            // This is Go's zero time, which means that none is set.
             ("starts_at", "0001-01-01T00:00:00Z", "first_day", nil),
             ("http.tlsRootCAsFile", "/ca.pem", "http.tls.authorities", "/ca.pem"),
             ("http.expectBody", #"\bok.*?"#, "http.expect_body", #"\bok.*?"#),

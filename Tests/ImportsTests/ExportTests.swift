@@ -70,10 +70,12 @@ import Vocabulary
                 "category":"old","plugin":"shellplug","cpu_limit":0,"params":{"script":"true"}}]}
                 """
         )
+        // The event is enabled, but its category is not.
         #expect(job.isPaused)
         #expect(job.name == "qing-li-ri-zhi" && job.spec["description"] == "清理日志")
         let values = ["user", "directory", "environment.A"].map { job.spec.text(at: "shell." + $0) }
         #expect(values == ["backup", "/srv", "b"])
+        // `odd` is an unknown field, and a `cpu_limit` of 0 is a setting that is turned off.
         #expect(job.ignoredFields == ["categories.odd", "cpu_limit", "plugins.odd"])
     }
 

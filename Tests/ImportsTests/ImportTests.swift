@@ -26,6 +26,7 @@ import Vocabulary
             files["/" + name] = try String(contentsOfFile: folder + name, encoding: .utf8)
         }
         var text = ""
+        // A systemd service file is not imported by itself, but read through its timer.
         for file in names where !file.hasSuffix(".service") {
             for job in try kind.plan(at: "/" + file, files).jobs {
                 text += "== \(file): \(job.title)\n"
@@ -46,6 +47,7 @@ import Vocabulary
         ("daily", "0 0 * * *"), ("weekly", "0 0 * * 1"), ("*:0/15", "0/15 * * * *"),
         ("quarterly", "0 0 1 1,4,7,10 *"), ("Sat,Sunday 8..10:05:30", "30 5 8-10 * * 6,0"),
         ("Fri *-*-13", "0 0 13 * +5"), ("2030-01-31 09:00", "0 0 9 31 1 * 2030"),
+        // Both `~1..6/2` and `~5/2` select the fifth last, third last and last days.
         ("*-*~1..6/2", "0 0 L-4,L-2,L * *"),
         ("*-02~03", "0 0 L-2 2 *"), ("*-*~5/2", "0 0 L-4,L-2,L * *"),
         ("12-24 18:00 UTC", "0 18 24 12 *"), ("semi-annually", "0 0 1 1,7 *"),

@@ -42,6 +42,7 @@ import Vocabulary
     @Test func `refuses a variable that is made of a secret one, before it or after`() throws {
         let url = "{name: URL, value: 'file://$(DIR)'}"
         let later = "{name: DIR, value: /tmp}"
+        // `place` is the index of `url` in the list. A later plain DIR does not make it safe.
         for (list, place) in [([secret, url], 1), ([url, secret], 0), ([secret, url, later], 1)] {
             let job = try cronJob("command: [tidy], env: [\(list.joined(separator: ", "))]")
             #expect(job.refusal?.contains("env.\(place): it uses DIR") == true, "\(list)")
@@ -152,6 +153,7 @@ import Vocabulary
         #expect(refusal?.prefix { $0 != "," } == name.map { "params.script: it uses \($0)"[...] })
     }
 
+    /// Cronicle fills in placeholders in square brackets; `[1]` is not taken for one.
     @Test(arguments: [("[now]", true), ("[params/shop]", true), ("[1]", false)])
     func `refuses a request with a placeholder of Cronicle's`(text: String, isRefused: Bool) throws
     {

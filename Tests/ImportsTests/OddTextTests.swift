@@ -51,6 +51,7 @@ import Vocabulary
     @Test func `expands systemd's specifiers that a combining accent follows`() throws {
         let unit = "[Timer]\nOnCalendar=daily\n[Service]\nExecStart=/a %N\u{301} ${B}\u{301}"
         let command = try ImportKind.systemd.job(in: unit).spec.text(at: "shell.command")
+        // `%N` is the name of the unit, which the fixture calls `a`.
         #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")
     }
 
@@ -69,6 +70,7 @@ import Vocabulary
     @Test func `prefers the field of XXL-JOB's API to columns of the same name`() throws {
         // Dictionaries differ in their order, so one try could be luck.
         for id in 1...20 {
+            // `executorHandler` is the name in the API. The others are spellings of table columns.
             let row: Value = [
                 "id": .of(id), "jobGroup": 1, "executorHandler": "right",
                 "executor_handler": "wrong", "executor__handler": "wrong",

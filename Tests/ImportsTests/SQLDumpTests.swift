@@ -6,7 +6,8 @@ import Vocabulary
 @Suite struct `A dump of XXL-JOB's tables` {
     /// The same two jobs with MySQL's quoting, with standard quoting, and as PostgreSQL's `COPY`.
     ///
-    /// In the first, the id `NULL` becomes 8, the next after 7.
+    /// In the first, the id `NULL` becomes 8, the next after 7. The stray quotes and semicolons in
+    /// comments, strings and other tables must not confuse the parser.
     @Test(arguments: [
         #"""
         /*!40101 SET NAMES utf8; it's */;
@@ -72,6 +73,7 @@ import Vocabulary
         ])
         #expect(job.refusal == nil)
         #expect([job.spec.text("schedule"), job.spec.text("cooldown")] == [schedule, cooldown])
+        // The export does not name the app of group 1, which is the only difference reported.
         #expect(job.unaccepted == [.executors])
     }
 }

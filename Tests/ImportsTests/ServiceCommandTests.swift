@@ -35,6 +35,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row has the value of `ExecStart`, perhaps with further lines, and the output.
+        // A lone `;` separates commands, and `$$` is a dollar sign. Shell syntax has no effect.
         (#"SHOW c\x20d ; SHOW second \; ';'"#, "[c d][second][;][;]"),
         (
             #"SHOW a;b `id` * $$A ~ "" 'x\ty' \101\u00e4\s \d"#,

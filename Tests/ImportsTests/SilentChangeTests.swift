@@ -28,8 +28,10 @@ import Vocabulary
             ("[Unit]\nAfter=network.target multi-user.target", []),
             ("[Unit]\nStartLimitIntervalSec=1d", [.limits]),
             ("[Unit]\nStartLimitIntervalSec=0", []),
+            // A program without an absolute path would be looked up in the job's own PATH.
             ("Environment=PATH=/opt/bin\nExecStart=tidy", [.variables]),
             ("Environment=PATH=/opt/bin", []),
+            // `%h`, the home directory, suggests a user's own unit; `%%` is a literal `%`.
             ("ExecStart=%h/tidy", [.user]), ("ExecStart=/bin/date +%%h", []),
         ] as [(String, [Difference])]
     )
@@ -50,6 +52,7 @@ import Vocabulary
             "executor_config": ["command": "id"],
         ])
         #expect(job.spec.text(at: "shell.directory") == "/" && job.spec["misfire"] == "skip")
+        // Without a user, the command ran as Dkron's own, and will run as Rota's task user.
         #expect(job.differences == [.user])
     }
 
@@ -96,6 +99,7 @@ import Vocabulary
         #expect(job.refusal?.contains("its strings exceed") == true)
     }
 
+    /// The notes hold a Unicode line separator, which must not split the line of the backup.
     @Test func `and keeps an event's variables beside its plugin's`() throws {
         let job = try ImportKind.cronicle.job(
             in: """
@@ -105,6 +109,7 @@ import Vocabulary
                 """
         )
         #expect(job.spec["shell"]?["environment"] == ["A": "1", "B": "2"])
+        // An interpreter that is not a shell reads the script from its input.
         #expect(job.spec["shell"]?["argv"] == ["/usr/bin/tclsh", "/dev/stdin"])
     }
 
@@ -114,6 +119,7 @@ import Vocabulary
         #expect(try ImportKind.cronicle.job(of: source).spec["timeout"] == "10s")
     }
 
+    /// In MySQL's dialect `\"` is an escaped quote; in PostgreSQL's the backslash would remain.
     @Test(arguments: ["-- moved from postgresql\n", "    "])
     func `and reads a dump of MySQL however it begins`(start: String) throws {
         let job = try ImportKind.xxlJob.job(in: start + row + #" VALUES (1, 1, 'h', '\"');"#)

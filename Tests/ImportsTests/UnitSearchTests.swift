@@ -16,6 +16,8 @@ import Vocabulary
         let plan = try ImportKind.systemd.plan(
             at: path,
             [
+                // An empty `OnCalendar=` or `ExecStart=` in a drop-in discards the earlier values,
+                // including `OnBootSec`. Only files that end in `.conf` are drop-ins.
                 "/u/tidy.timer": daily + "OnBootSec=5", "/u/tidy.service": service("--all"),
                 "/u/tidy.timer.d/override.conf": "[Timer]\nOnCalendar=\nOnCalendar=Sun 04:00 utc",
                 "/u/tidy.service.d/a.conf": "[Service]\nUser=www-data\nExecStart=\n"
@@ -68,6 +70,7 @@ import Vocabulary
         let plan = try ImportKind.systemd.plan(
             at: "/u",
             [
+                // A link in `timers.target.wants` enables a timer, and an empty unit is masked.
                 "/u/off.timer": daily + service(""), "/u/on.timer": daily + service(""),
                 "/u/gone.timer": "",
                 "/u/timers.target.wants/on.timer": "", "/u/timers.target.wants/apt.timer": "",
@@ -79,6 +82,7 @@ import Vocabulary
 
     @Test func `refuses a unit whose drop-in cannot be read`() throws {
         let files = [
+            // `nil` stands for a file that cannot be read.
             "/u/a.timer": daily, "/u/a.service": service(""), "/u/a.service.d/b.conf": nil,
         ]
         let plan = try ImportKind.systemd.plan(at: "/u", files)
@@ -108,13 +112,14 @@ import Vocabulary
             // This limits a run only with `Type=oneshot`, as in the next row.
             ("TimeoutStartSec=5", "timeout", nil),
             ("Type=oneshot\nTimeoutSec=1.5h", "timeout", "1h30m"),
-            ("RuntimeMaxSec=2 min 3", "timeout", "2m3s"),
+            ("RuntimeMaxSec=2 min 3", "timeout", "2m3s"),  // A bare number means seconds.
             ("Type=forking", "shell.leftovers", "wait"),
             ("MemoryMax=1.5G", "shell.limits.memory", "1536MB"),
+            // DATAERR is 65, which follows 0 in the list of successful statuses.
             ("SuccessExitStatus=DATAERR", "shell.success.1", "65"),
             (#"Environment="A=x\ty" A2=%N"#, "shell.environment.A", "x\ty"),
             ("[Timer]\nRandomizedDelaySec=2d", "jitter", "1d"),  // Rota's limit is one day.
-            ("[Timer]\nPersistent=yes", "catch_up_window", "366d"),
+            ("[Timer]\nPersistent=yes", "catch_up_window", "366d"),  // The longest window.
             ("[Timer]\nOnCalendar=\nOnUnitInactiveSec=5min", "cooldown", "5m"),
             ("[Timer]\nOnCalendar=\nOnCalendar=*-02-30", "schedule", nil),  // No such date.
         ] as [(String, String, String?)]
@@ -130,6 +135,7 @@ import Vocabulary
             // `+` runs a command as root, which matters only with another user; `!!` does not.
             ("User=man\nExecStartPre=+/b", .user), ("ExecStartPre=+/b", nil),
             ("User=man\nExecStartPre=!!/b", nil),
+            // A group is a difference unless it has the user's name.
             ("Group=adm", .user), ("User=man\nGroup=man", nil), ("PrivateTmp=yes", .sandbox),
             ("PrivateTmp=no", nil),
             ("CapabilityBoundingSet=", .sandbox), ("[Unit]\nConditionACPower=false", .conditions),

@@ -95,6 +95,7 @@ import Vocabulary
         )
         let report = try await scrub(replica)
         #expect(report.damaged == [History.key("job-000019")])
+        // The row's stored digest is intact, so the checksum of its bucket is unchanged.
         #expect(report.changedBuckets.isEmpty)
         let truth = history.objects[History.key("job-000019")]
         let fixed = try await replica.fix([(History.key("job-000019"), truth)])
@@ -138,6 +139,7 @@ import Vocabulary
         history.commitAtRandom(60, using: &random)
         let replica = try open()
         _ = try await replica.apply(history.batches)
+        // Thirty full scans, with two commits before each step of three rows.
         for _ in 0..<30 {
             while true {
                 let known = history.batches.count
@@ -172,6 +174,7 @@ import Vocabulary
         #expect(try await cursor.next(timeout: .zero) == [.bookmark(history.head.revision)])
         let key = History.key("job-000001")
         _ = try await replica.fix([(key, history.objects[key])])
+        // A repair makes no new revision, so the feed reports a compaction at its head instead.
         let head = history.head.revision
         await #expect(throws: FeedError.compacted(horizon: head, head: head)) {
             try await cursor.next(timeout: .zero)
@@ -191,6 +194,7 @@ import Vocabulary
     {
         var history = History()
         history.commitJobs(5)
+        // The body of this batch no longer matches its digest.
         var poison = history.batches[2]
         poison.records[0].body = History.body("rm -rf")
         var replica = try Replica(ReplicaSettings(path: folder.database))

@@ -29,6 +29,7 @@ import Vocabulary
         var words: [String] = []
         while true {
             let items = try await cursor.next(timeout: .zero).map(\.words)
+            // An idle cursor returns just a bookmark, the same one each time.
             if words.last == items.last, items.count == 1 { return words }
             words += items
         }
@@ -61,7 +62,7 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let cursor = feed.cursor(since: nil)
         var words = try await cursor.next(timeout: .zero).map(\.words)
-        #expect(words.count == 7)
+        #expect(words.count == 7)  // This is the first page; `pageLimit` is 7.
         #expect(cursor.resumable == nil)
         let first = history.commit([(History.key("job-000001"), "again")])
         let last = history.commit([(History.key("job-000019"), "again"), (History.key("a"), "new")])
@@ -169,6 +170,7 @@ import Vocabulary
         let items = Task { try await cursor.next(timeout: .seconds(30)) }
         while patient.waiting == 0 { await Task.yield() }
         _ = try await replica.apply(history.batches)
+        // The cursor starts after the second commit, so only the third is delivered.
         #expect(try await items.value == history.batches[2].records.map { .put($0) })
     }
 
@@ -229,7 +231,8 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let cursor = feed.cursor(since: nil, filter: filter)
         var words: [String] = []
-        // The start, a page with the first jobs, one behind them, an empty one, and the bookmark.
+        // Five steps suffice, although the 300 jobs fill 43 pages: the start, a page that ends in
+        // an excluded job, the page after all those jobs, an empty page, and the bookmark.
         for _ in 1...5 {
             words += try await cursor.step(until: SystemClock.monotonic)?.map(\.words) ?? []
         }
@@ -244,7 +247,8 @@ import Vocabulary
         var keys: [ObjectKey] = []
         for tenant in tenants {
             for kind in kinds {
-                // Names that no edit would accept must not lead it in a circle either.
+                // The listing skips to the end of an excluded kind. It must also advance past
+                // names that begin with the highest code point, which no edit would accept.
                 let stem = Bool.random(using: &random) ? "z" : "\u{10FFFF}"
                 keys += (0..<Int.random(in: 0...20, using: &random)).map {
                     ObjectKey(tenant: tenant, kind: kind, name: "\(stem)\($0)")

@@ -185,12 +185,14 @@ import Vocabulary
                 #expect(try await actual(replica) == expected(records), "seed \(seed)")
             }
             let counts = try outlineCounts()
+            // Each readable job uses one outline, and jobs may share an outline.
             let readable = expected(history.records).values.filter { !$0.hasPrefix("none") }
             #expect(counts.users == Int64(readable.count))
             #expect(counts.outlines <= counts.users)
             try await replica.install(history.records, at: history.head)
             #expect(try await actual(replica) == expected(history.records), "seed \(seed)")
             #expect(try outlineCounts().users == Int64(readable.count))
+            // A repair with `nil` records removes five objects.
             let gone = history.records.filter { !$0.isDeleted }.map(\.key).prefix(5)
             _ = try await replica.fix(gone.map { ($0, nil) })
             #expect(try await actual(replica) == expected(try await replica.everything()))
@@ -204,6 +206,7 @@ import Vocabulary
         var replica = try open()
         _ = try await replica.apply(history.batches)
         await replica.close()
+        // Turn the file into one of schema version 2, without the tables of these columns.
         do {
             let connection = try Connection(path: folder.database)
             try connection.execute(
@@ -227,6 +230,7 @@ import Vocabulary
         var history = JobHistory()
         let replica = try open()
         let uid = JobHistory.uid(1)
+        // `nil` deletes the job. Each state is read twice, so that the caches are used too.
         for command in ["first", "second", nil, "third"] {
             let spec = command.map { JobSpec(task: .shell(ShellTask(command: $0))) }
             history.commit(1, spec.map { JobDocument.encodeBody(Job(spec: $0)) })
@@ -285,7 +289,7 @@ struct JobHistory {
     private(set) var head = Position.start
     private var objects: [ObjectKey: ObjectRecord] = [:]
 
-    /// The uid of an object; every fifth one is not a digest, as uids usually are.
+    /// The uid of an object, which is a digest as usual, except for every fifth number.
     static func uid(_ number: Int) -> UID {
         number % 5 == 4
             ? UID("uid-of-\(number)")

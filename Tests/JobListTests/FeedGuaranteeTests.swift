@@ -155,6 +155,8 @@ import Vocabulary
         for batch in history.batches { _ = try await replica.apply([batch]) }
         let feed = feed(replica)
         let head = history.head.revision
+        // The log no longer has the deletion, so the default mode, `every`, fails. Mode `latest`
+        // needs only the tombstone, which is still kept.
         #expect(await replica.horizon > deleted)
         await #expect(throws: FeedError.compacted(horizon: replica.horizon, head: head)) {
             try await feed.cursor(since: old).next(timeout: .zero)
@@ -165,7 +167,7 @@ import Vocabulary
                 "delete job-000002 1.31", "put busy \(head)", "bookmark \(head)",
             ]
         )
-        // Once the deletion may be forgotten, nobody from before it is served.
+        // Once the tombstone is dropped, only a cursor that has seen the deletion can resume.
         await replica.close()
         settings.tombstonesKept = .zero
         // The further commits below make the replica compact, which drops the tombstone.
@@ -240,7 +242,7 @@ import Vocabulary
             try await drain(near, to: history.head.revision)
                 .allSatisfy { if case .lagging = $0 { false } else { true } }
         )
-        // The history's times lie in the future, so that any age at all has to be negative here.
+        // The history's times may lie in the future, so only a negative limit is surely exceeded.
         settings.lagRevisions = .max
         settings.lagAge = .seconds(-3_600_000_000)
         let old = ChangeFeed(replica, settings: settings).cursor(since: .zero)
@@ -326,7 +328,7 @@ import Vocabulary
             )
             _ = try await replica.apply(history.batches.suffix(1))
         }
-        // Four megabytes went by each of them: 8 GB, if it were kept for them.
+        // 4 MB of changes were committed; a copy for each of the 2,000 watchers would take 8 GB.
         #expect(try residentBytes() - before < 64 << 20)
         #expect(feed.waiting == 0)
         #expect(cursors.allSatisfy { $0.resumable == history.batches[0].position.revision })
@@ -389,7 +391,7 @@ import Vocabulary
         history.commitJobs(1)
         let replica = try replica(keptBatches: 10)
         _ = try await replica.apply(history.batches)
-        // It waits for what never changes, while others' changes push the floor past its start.
+        // Its filter matches nothing, while other changes move the horizon past its start.
         let feed = feed(replica, pageLimit: 100)
         let filter = FeedFilter(tenants: ["nobody"])
         let cursor = feed.cursor(since: history.head.revision, filter: filter)
@@ -419,5 +421,6 @@ extension FeedItem {
 /// How much memory this process has, as the kernel counts it.
 private func residentBytes() throws -> Int {
     let text = String(decoding: try FileStore.read("/proc/self/statm"), as: UTF8.self)
+    // The second field is the resident size, in pages.
     return (Int(text.split(separator: " ")[1]) ?? 0) * 4_096
 }

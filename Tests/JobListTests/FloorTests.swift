@@ -29,7 +29,7 @@ import Vocabulary
         for (count, age, bytes, expected) in [
             (1_000, Duration.seconds(60), 1 << 30, 100...100),
             (50, .seconds(60), 1 << 30, 50...50),
-            // A commit takes a millisecond here.
+            // A commit takes 1 ms here, so the newest batch and the 20 before it are kept.
             (1_000, .milliseconds(20), 1 << 30, 21...21),
             (1_000, .seconds(60), 30 * size, 20...45),
         ] {
@@ -41,6 +41,7 @@ import Vocabulary
             _ = try await replica.apply(history.batches)
             #expect(expected.contains(try await kept(replica)))
             await replica.close()
+            // The same batches are there after the file is opened again.
             let again = try Replica(settings)
             #expect(expected.contains(try await kept(again)))
         }
@@ -56,6 +57,7 @@ import Vocabulary
         #expect(await replica.horizon == history.batches[9].position.revision)
         history.commitJobs(100)
         _ = try await replica.apply(history.batches)
+        // The member now needs 160 batches, which is more than twice the limit.
         #expect(try await kept(replica) == 100)
         try await replica.keep(neededAfter: nil)
         #expect(try await kept(replica) == 50)
@@ -78,12 +80,12 @@ import Vocabulary
         }
         try await replica.keep(neededAfter: deleted)
         _ = try await replica.apply(Array(history.batches[..<100]))
-        // Below the log's floor, but too young.
+        // The log no longer has the first deletion, but both tombstones are too young to remove.
         #expect(await replica.horizon >= deleted)
         #expect(try await tombstones() == 2)
         #expect(await replica.tombstoneHorizon == .zero)
         for batch in history.batches[100...] { _ = try await replica.apply([batch]) }
-        // Old enough by now, but a member that is still before the second has not received it.
+        // Both are old enough now, but the member at `deleted` still needs the second.
         #expect(try await tombstones() == 1)
         #expect(await replica.tombstoneHorizon == deleted)
         try await replica.keep(neededAfter: later)
@@ -109,7 +111,7 @@ import Vocabulary
         for batch in history.batches { _ = try await replica.apply([batch]) }
         #expect(try await replica.everything().allSatisfy { !$0.isDeleted })
         #expect(await stale.position().revision < replica.tombstoneHorizon)
-        // Neither its history nor its objects are to be had from there: only the whole list is.
+        // The changes that the stale replica lacks are gone, so it must install the whole list.
         let have = await stale.position().revision
         await #expect(throws: ReplicaError.compacted(horizon: replica.horizon)) {
             _ = try await replica.changes(after: have, limit: 1)

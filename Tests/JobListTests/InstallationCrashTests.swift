@@ -57,6 +57,7 @@ import Vocabulary
         #expect(await revived.position() == history.head, sourceLocation: sourceLocation)
         let records = try await revived.everything()
         #expect(records == history.records, sourceLocation: sourceLocation)
+        // The new list is built under this name, and no such file may remain after the restart.
         #expect(
             try !image.files.contains { $0.hasPrefix("replica.db.fresh") },
             sourceLocation: sourceLocation

@@ -35,6 +35,7 @@ import Vocabulary
         let first = try await replica.records(kind: kind, tenant: tenant, after: nil, limit: 2)
         let key = first.last?.key
         let second = try await replica.records(kind: kind, tenant: tenant, after: key, limit: 2)
+        // The list holds only jobs, so two pages have four different jobs, or nothing.
         #expect(Set((first + second).map(\.key)).count == (kind == .job ? 4 : 0))
         #expect(try await steps() < Self.jobs)
     }

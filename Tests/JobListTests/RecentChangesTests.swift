@@ -35,6 +35,7 @@ import Vocabulary
         for unknown in [.zero, batches[1].position.revision, between] {
             #expect(recent.changes(after: unknown, limit: 100, bytes: 1 << 20) == nil)
         }
+        // `nil` means that the changes are not known; after a future revision there are none.
         let beyond = Revision(epoch: 1, sequence: 99)
         #expect(recent.changes(after: beyond, limit: 100, bytes: 1 << 20) == [])
     }
@@ -81,6 +82,7 @@ import Vocabulary
             _ = try await replica.changes(after: after, limit: 100)
         }
         let reopened = try Replica(ReplicaSettings(path: folder.database))
+        // The recent changes are kept in memory only, but the log has them after a restart.
         #expect(reopened.recent(after: after, limit: 100) == nil)
         #expect(try await reopened.changes(after: after, limit: 100) == told)
     }

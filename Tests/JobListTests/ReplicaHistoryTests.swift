@@ -33,6 +33,7 @@ import Vocabulary
         #expect(await replica.count == 1)
         #expect(try await replica.everything() == new.records)
         #expect(try await replica.changes(after: new.head.revision, limit: 9).isEmpty)
+        // No revision before the snapshot can be continued from, of the old history or the new.
         for lost in [Revision.zero, old.head.revision, new.batches[0].position.revision] {
             await #expect(throws: ReplicaError.compacted(horizon: new.head.revision)) {
                 _ = try await replica.changes(after: lost, limit: 9)
@@ -122,6 +123,7 @@ import Vocabulary
         #expect(try await names(nil, after: History.key("a", tenant: "alpha"), 1) == "alpha/b")
         #expect(try await names("alpha", after: nil) == "alpha/a alpha/b")
         #expect(try await names("alpha", after: History.key("a", tenant: "alpha")) == "alpha/b")
+        // Keys sort by tenant first: all of `alpha` is before `beta/a`, and `beta` after `alpha/z`.
         #expect(try await names("alpha", after: History.key("a", tenant: "beta")) == "")
         #expect(try await names("beta", after: History.key("z", tenant: "alpha")) == "beta/a")
     }

@@ -64,11 +64,11 @@ import Vocabulary
         theirs.commit([(History.key("y"), "later")])
         let replica = try open()
         _ = try await replica.apply(ours.batches)
-        // The same number, another content; then a successor of that.
+        // Their fourth batch has the revision of ours but other contents; their fifth follows it.
         for batch in theirs.batches[3...] {
             #expect(try await replica.apply([batch]) == .diverged(have: ours.head))
         }
-        // An older revision that the log has otherwise.
+        // This batch has the first revision, for which the log already holds other contents.
         var other = History()
         other.commit([(History.key("z"), "elsewhere")])
         #expect(try await replica.apply(other.batches) == .diverged(have: ours.head))
@@ -243,6 +243,7 @@ import Vocabulary
         }
         let file = URL(filePath: folder.database)
         let sound = try Data(contentsOf: file)
+        // The junk runs from each offset to the end; at 0 it also destroys the SQLite header.
         for start in [0, 4_096, 40_960, sound.count / 2] {
             var bytes = sound
             let junk = Data(repeating: 0xA5, count: bytes.count - start)

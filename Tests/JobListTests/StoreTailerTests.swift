@@ -73,6 +73,7 @@ import Vocabulary
                 $0.history.commit((0..<size).map { (History.key("j\(prefix)-\($0)"), "new") })
             }
         }
+        // The second argument only keeps the names of different commits apart.
         commit(known, 99)
         try await expectCaughtUp()
         _ = takeCalls()
@@ -96,6 +97,7 @@ import Vocabulary
         var settings = TailerSettings()
         settings.snapshotThreshold = 50
         let tailer = StoreTailer(store: store, list: replica, settings: settings)
+        // The first attempt fails to write a snapshot, so the second one uses changes instead.
         #expect(await tailer.catchUp() != .current(store.head))
         #expect(await tailer.catchUp() == .current(store.head))
     }
@@ -129,6 +131,7 @@ import Vocabulary
             $0.floor = Revision(epoch: 1, sequence: 20)
         }
         do {
+            // While this reader has the old file open, the loaded snapshot cannot replace it.
             let guest = try Connection(path: folder.database)
             _ = try guest.query("SELECT count(*) FROM object") { $0.integer(0) }
             guard case .replicaFailed(.unavailable(let why)) = await tailer.catchUp() else {
@@ -203,6 +206,7 @@ import Vocabulary
         store.edit { $0.history.commitJobs(commits) }
         #expect(await tailer.catchUp() == .current(store.head))
         #expect(try await replica.everything() == store.state.withLock { $0.history.records })
+        // A cursor into the dropped history fails, so that its reader starts over.
         await #expect(throws: FeedError.self) { try await cursor.next(timeout: .zero) }
     }
 
@@ -211,6 +215,7 @@ import Vocabulary
     {
         var history = History()
         history.commitJobs(5)
+        // The replica follows three more commits, which a restore of the store then loses.
         var lost = history
         lost.commitJobs(3)
         store.edit { $0.history = lost }

@@ -7,7 +7,9 @@ package import Vocabulary
 package final class FakeStore: LeaseStore {
     package struct State {
         package var history = History()
+        /// The oldest revision after which changes can be read; older ones count as compacted.
         package var floor = Revision.zero
+        /// If set, every read of the job list throws it.
         package var failure: StoreError?
         package var calls: [String] = []
         /// Run before each page of a snapshot is read.

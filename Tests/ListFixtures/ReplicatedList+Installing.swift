@@ -32,6 +32,7 @@ extension SnapshotChunk {
         }
     }
 
+    /// Reads one row, which is a block with every field but the body, followed by the body.
     private static func record(_ reader: inout ByteReader) throws -> ObjectRecord {
         var head = ByteReader(try reader.data())
         let tenant = try head.text()

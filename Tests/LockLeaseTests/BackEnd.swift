@@ -25,7 +25,10 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
 
     var testDescription: String { rawValue }
 
-    /// An empty store as two processes see it; no call times out because the machine is slow.
+    /// Opens an empty store as two processes see it.
+    ///
+    /// Timeouts are set to `.deadline` (90 s), so that a slow machine causes none. `requestMemory`
+    /// is how long the store remembers a request, to recognize its repetition.
     func open(_ clock: ManualClock, requestMemory: Duration = .seconds(900)) throws -> StorePair {
         switch self {
         case .model:

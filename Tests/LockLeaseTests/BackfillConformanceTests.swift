@@ -55,7 +55,7 @@ import Vocabulary
         #expect(grant.key.scheduledTime == StoreFixture.at(120))
         let run = try #require(await fixture.store.run(grant.run))
         #expect(run.cause == .backfill(by: "ann"))
-        // The cursor is not a backfill's business.
+        // A backfill does not move the cursor.
         #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: StoreFixture.at(240)])
     }
 
@@ -109,11 +109,13 @@ import Vocabulary
         try await fixture.finish(session, grant)
         let (id, again) = (fixture.request(), order(job, [0, 60], isRerun: true))
         let first = try await fixture.store.backfill(again, id: id, author: "ann")
+        // `claimRun` has run the time 60, so only that one starts again.
         #expect(first == [.starts, .startsAgain])
         for pendingStart in try await fixture.dueStarts() {
             let grant = try await fixture.claim(session, fixture.item(job, pendingStart)).grant()
             try await fixture.finish(session, grant)
         }
+        // The same request is resent through another handle, after its starts have run.
         #expect(try await fixture.other.backfill(again, id: id, author: "ann") == first)
         #expect(try await fixture.dueStarts().isEmpty)
     }
@@ -149,6 +151,7 @@ import Vocabulary
                 author: "ann"
             )
             let waiting = try await fixture.store.pendingStarts(of: job.uid).map(\.id).sorted()
+            // Read twice, so that the second read can use what etcd's store has cached.
             for _ in 1...2 {
                 let outlook = try await fixture.store.startOutlook(perJob: 1_000)
                 #expect(outlook.due.map(\.id).sorted() == waiting)
@@ -168,6 +171,7 @@ import Vocabulary
             try await fixture.finish(session, grant)
         }
         _ = try await fixture.store.prune(StoreRetention())
+        // The job keeps one run, so only the record for 180 is left.
         let seconds: [Int64] = [60, 120, 180]
         #expect(
             try await fixture.store.backfill(

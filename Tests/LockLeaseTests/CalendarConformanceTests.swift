@@ -11,8 +11,10 @@ import Vocabulary
         let freeze = try await fixture.calendar("freeze", body: "{}")
         let old = try await fixture.calendar(body: #"{"weekdays":["mon"]}"#)
         fixture.advance(to: 120)
+        // `by` lists the versions of the calendars that the claimant used. Times are in seconds.
         let known = fixture.item(job, runs: [60], by: [old, freeze])
         #expect(try await fixture.claim(session, known).grants.count == 1)
+        // Without a name, `calendar` writes the same calendar each time, so this replaces `old`.
         let new = try await fixture.calendar(body: #"{"weekdays":["tue"]}"#)
         let writes = try await fixture.store.identify().writes
         let late = fixture.item(job, from: 60, runs: [120], by: [freeze, old])
@@ -35,9 +37,10 @@ import Vocabulary
         let foreign = try await fixture.calendar(body: "{}", tenant: "acme")
         fixture.advance(to: 60)
         let item = fixture.item(job, runs: [60], by: [foreign])
+        // The job's own tenant has no such calendar, which the revision zero expresses.
         #expect(try await fixture.claim(session, item) == .stale(current: .zero))
         let own = try await fixture.calendar(body: "{}")
-        let gone = try await fixture.calendar(body: nil)
+        let gone = try await fixture.calendar(body: nil)  // This deletes the calendar.
         let late = fixture.item(job, runs: [60], by: [own])
         #expect(try await fixture.claim(session, late) == .stale(current: gone.revision))
         // The same body again is the same calendar as far as instants go.

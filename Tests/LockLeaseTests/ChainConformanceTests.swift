@@ -28,6 +28,7 @@ import Vocabulary
         try await flow.end(flow.claimScheduled("a"))
         try await flow.end(flow.claimDue("b"), as: .failed, ["rows": "1"])
         try await flow.end(flow.claimDue("c"))
+        // `b` has a retry left, so `d` still waits. It gets only the result that it names.
         #expect(try await flow.dueJobs() == ["b"])
         try await flow.end(flow.claimDue(), ["rows": "2", "other": "x"])
         let joined = try await flow.claimDue()
@@ -68,6 +69,7 @@ import Vocabulary
     {
         let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.claimScheduled("a"), as: .skipped)
+        // The skip spreads to `b`, `c` and `d`. Nothing has failed, so there is nothing to retry.
         #expect(try await flow.dueJobs() == ["tidy"])
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
     }
@@ -83,6 +85,7 @@ import Vocabulary
             by: flow.fixture.session("heir"),
             limit: 10
         )
+        // `b` and `c` are lost with their session, so `alarm` is due, and `d` is skipped.
         #expect(try await flow.dueJobs() == ["alarm", "tidy"])
     }
 
@@ -93,6 +96,7 @@ import Vocabulary
         try await flow.end(flow.claimDue("c"), as: .failed)
         // Two rounds finish the jobs that can still run.
         for _ in 1...2 { try await flow.end(flow.claimDue()) }
+        // The first order restarts `c`, the second finds no failure, and `d` and `tidy` follow.
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == ["c"])
         #expect(try await flow.jobsChanged(by: FlowOrder.retry) == [])
         for name in ["c", "d", "tidy"] {
@@ -106,6 +110,7 @@ import Vocabulary
     {
         let flow = try await FlowFixture(backEnd, diamond)
         try await flow.end(flow.claimScheduled("a"))
+        // At the kill, `b` is running and `c` is waiting to start.
         let open = try await flow.claimDue("b")
         #expect(try await flow.jobsChanged(by: FlowOrder.kill) == ["b", "c"])
         #expect(

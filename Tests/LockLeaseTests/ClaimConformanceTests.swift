@@ -2,6 +2,10 @@ import LockLease
 import Testing
 import Vocabulary
 
+/// Times are seconds after the fixture's start, and a cursor is how far a job's times are decided.
+///
+/// `item(job, from: a, runs: [b])` expects the cursor at `a`, by default 0, and moves it to `b`.
+/// `claimRun` advances the clock to 60 and claims that time. `.won([])` is a win without runs.
 @Suite struct `A claim` {
     @Test(arguments: BackEnd.allCases)
     func `moves the cursor and grants the run`(_ backEnd: BackEnd) async throws {

@@ -50,12 +50,14 @@ import Vocabulary
             ending: state
         )
         #expect(try await starts(at: 71, flow) == [])
+        // The retry has been postponed to 170 s. While it waits, 120 s is skipped as an overlap.
         #expect(try await flow.dueJobs() == [], "nodes would ask for it all the time")
         try await flow.claimScheduled("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
         let second = try await starts(at: 170, flow)
         #expect(second.map(\.key.attempt) == [2])
         try await flow.end(second, as: state)
+        // The only retry is used up, so nothing starts after the second cooldown.
         #expect(try await starts(at: 300, flow) == [], "the count of attempts was lost")
     }
 
@@ -103,6 +105,7 @@ import Vocabulary
             labels += grants.map(flow.label)
             try await flow.end(grants)
         }
+        // After a backfill run, a waiting scheduled time goes next, although it is newer.
         #expect(labels == ["a -120", "a 120", "a -60"])
     }
 
@@ -134,6 +137,7 @@ import Vocabulary
         var flow = try await fixture(backEnd, ["cooldown": "30d", "retries": 1], ending: .failed)
         #expect(try await starts(at: 71, flow) == [])
         try await flow.put(["a": edited])
+        // Claiming a scheduled time moves the waiting retry of 60 s up to the new cooldown's end.
         try await flow.claimScheduled("a", minute: 2)
         #expect(try await starts(at: 170, flow).map(flow.label) == ["a 60"])
     }

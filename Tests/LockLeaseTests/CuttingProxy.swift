@@ -48,6 +48,7 @@ final class CuttingProxy: Sendable {
         let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         var address = Self.loopback(0)
         var length = socklen_t(MemoryLayout<sockaddr_in>.size)
+        // Each of the three calls returns 0 or -1, so their sum is 0 only if all succeed.
         let code = unsafe withUnsafeMutablePointer(to: &address) { pointer in
             unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { plain in
                 unsafe bind(listener, plain, length) + listen(listener, 64)
@@ -104,6 +105,7 @@ final class CuttingProxy: Sendable {
             var request: [UInt8] = []
             Self.pump(from: client, to: server) { bytes in
                 let isNewRequest = filter.noteClientBytes()
+                // A request may take several reads; it ends when the server responds.
                 request = isNewRequest ? bytes : request + bytes
                 guard let cut = self.match(request) else { return .forward }
                 request = []
@@ -127,7 +129,7 @@ final class CuttingProxy: Sendable {
                     return .disconnect
                 }
             }
-            // The other thread ends with its sockets.
+            // Shutting the sockets down also ends the thread that reads from the client.
             shutdown(client, Int32(SHUT_RDWR))
             shutdown(server, Int32(SHUT_RDWR))
         }

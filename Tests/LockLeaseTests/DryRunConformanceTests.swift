@@ -97,6 +97,7 @@ import Vocabulary
         let writes = try await fixture.store.identify().writes
         let query = ClaimQuery(jobs: [job.uid, backlog.uid, UID("none")], pools: [Self.pool])
         let dryRun = try await fixture.store.dryRunClaims(query)
+        // A dry run writes nothing, omits the unknown job, and shows only a backlog's first start.
         #expect(try await fixture.store.identify().writes == writes)
         #expect(
             dryRun.jobs.count == 2
@@ -113,6 +114,7 @@ import Vocabulary
         // Only a retry counts as a repetition; manual starts and the backfill do not.
         let repetitions = try await fixture.store.waitingRepetitions(of: [job.uid, backlog.uid])
         #expect(repetitions == (start.pendingStart.key.attempt > 1 ? [start.pendingStart] : []))
+        // A real claim must agree with the dry run.
         let outcome = try await fixture.claim(
             blockedStart.session,
             fixture.item(job, start.pendingStart)

@@ -34,7 +34,7 @@ private struct Pair {
     let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
     let stores: StorePair
-    /// One of the two processes, by chance: neither may rely on what it remembers.
+    /// The back end's process for this step, chosen at random to expose stale caches.
     var real: any LeaseStore
     var random: SeededGenerator
     var idCount = 0
@@ -155,6 +155,7 @@ private struct Pair {
         return prefix + String(repeating: "0", count: 6 - "\(idCount)".count) + "\(idCount)"
     }
 
+    /// Chooses the next call; the width of each range is its probability in percent.
     private mutating func next() async throws -> (String, Call) {
         switch Int.random(in: 0..<100, using: &random) {
         case ..<11: commit()
@@ -328,6 +329,7 @@ private struct Pair {
 
     private mutating func claimStart() async throws -> (String, Call) {
         let all = await model.startOutlook(perJob: 100).due
+        // This arbitrary id is claimed only if no start is due.
         let id = PendingStartID(Int64.random(in: 1...30, using: &random))
         let chosen = all.randomElement(using: &random)
         guard let job = jobs.first(where: { $0.uid == chosen?.key.job }) ?? jobs.first else {
@@ -396,6 +398,7 @@ private struct Pair {
     }
 
     private mutating func kill() -> (String, Call) {
+        // If no run is open, an id is guessed, which is that of an ended run or of none.
         let number = Int.random(in: 0...max(1, idCount), using: &random)
         let zeros = String(repeating: "0", count: 6 - "\(number)".count)
         let run = grants.randomElement(using: &random)?.grant.run ?? RunID("run-\(zeros)\(number)")
@@ -413,6 +416,7 @@ private struct Pair {
         of store: any LeaseStore,
         after position: inout EventPosition?
     ) async throws -> [String] {
+        // On the first call, or if the events are gone, reading starts at the present position.
         guard let start = position,
             let batches = try await store.events(after: start, limit: 10_000)
         else {

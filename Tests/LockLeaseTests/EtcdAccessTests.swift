@@ -64,8 +64,8 @@ import Vocabulary
         foreign.prefix = "elsewhere"
         #expect(await outcomeOfSession(foreign).contains("Grant the user readwrite"))
 
-        // etcd forgets its tokens when it is restarted; a new one is asked for.
-        // It signs in with what the setting says now, and not with what it said at the start.
+        // The URL has outdated credentials, so the store must sign in with the current ones, which
+        // the closure returns. It must do so again after the restart, when etcd forgets its tokens.
         let place = "@\(server.endpoint)/\(settings.prefix)"
         let store = EtcdLeaseStore(
             try EtcdSettings(url: "etcd://bob:old" + place) { "etcd://ann:p%22w" + place }
@@ -118,6 +118,7 @@ import Vocabulary
         func write(_ value: [UInt8]) async throws {
             _ = try await gateway.transact(EtcdTransaction(success: [.put(key, value)]))
         }
+        // The extra bytes stand for fields that a newer release has added.
         try await write(IdentityValue(id: "x", schema: 2).bytes + [1, 2, 3])
         #expect(await outcomeOfSession(settings).contains("written by a newer release (schema 2"))
         try await write(Array("something".utf8))

@@ -132,6 +132,7 @@ import Vocabulary
             #expect(try await direct.timerSummary().jobs[job.uid]?.total == 45)
         }
         let again = try await direct.timers(order, posting: [])
+        // Repeating the order creates only the 45 timers of the second write.
         #expect(again.responses.count { $0.result == .created } == 45)
     }
 
@@ -234,7 +235,8 @@ import Vocabulary
         let claim = Task { try await store.claim(session, id: RequestID("claim"), items: items) }
         defer { claim.cancel() }
         try await requireEventually { proxy.cutCount == 1 }
-        // A renewal that had to wait for the claim would hang.
+        // The claim (whose conditions contain `mod_revision`) is now stuck. A renewal that had to
+        // wait for it would hang.
         var beats: Set<Beat> = []
         for _ in 0..<20 { beats.insert(try await store.renew(session).beat) }
         #expect(beats.count == 20)
@@ -254,6 +256,7 @@ import Vocabulary
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: id, items: items)
             }
+            // Try again with a longer timeout if this one expired before the claim was sent.
             guard proxy.cutCount == 1 else { return nil }
             #expect(error?.isUnknown == true)
             return impatient

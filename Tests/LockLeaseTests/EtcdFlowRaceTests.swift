@@ -87,6 +87,8 @@ import Vocabulary
     @Test func `a batch omits only the chain that another process has changed`() async throws {
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         let ours = try await flows.claimScheduled("a") + flows.claimScheduled("x")
+        // The claim of `x` conflicts with that part of the end, and no second round is allowed.
+        // The end of `a` is written all the same, so its follower `b` is due.
         await expectFailure(\.isUnavailable) {
             try await race({ try await flows.end(ours, by: slow) }) {
                 try await flows.claimScheduled("x", minute: 2)
@@ -229,7 +231,7 @@ import Vocabulary
         try await requireEventually { try await reservations(in: fast) == 2 }
         // Another chain is not held up by the queue.
         #expect(try await flows.claimScheduled("x").count == 1)
-        flows.fixture.advance(to: 240)
+        flows.fixture.advance(to: 240)  // Minute 4, which the queued claim is for.
         proxy.release()
         try await ended
         #expect(try await later.count == 1)
@@ -270,7 +272,8 @@ import Vocabulary
         #expect(after.version == before.version + 2)
         let number = try CounterValue(before.value).startPulse
         #expect(try CounterValue(after.value).startPulse == number + 1)
-        // Old members number their pending starts from this counter, far below the new ids.
+        // Old members number their pending starts from this counter, which stays unused. New ids
+        // come from the upper half of the epoch's range (see `PendingStartIDBlock`).
         #expect(try CounterValue(after.value).pendingStarts == 0)
         #expect(
             try await flows.fixture.dueStarts().allSatisfy { $0.id.rawValue > 1_500_000_000_000 }

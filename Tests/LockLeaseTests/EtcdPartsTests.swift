@@ -13,6 +13,7 @@ import Vocabulary
     @Test func `stays with the one that responds`() {
         var selector = EndpointSelector(["a", "b", "c"], first: 1)
         for _ in 0..<3 { #expect(selector.next(at: at(0)).name == "b") }
+        // An endpoint is known once a response has shown that it is in the expected cluster.
         #expect(selector.next(at: at(0)).isKnown == false)
         _ = selector.recordSuccess("b", cluster: 7)
         #expect(selector.next(at: at(0)) == ("b", true))
@@ -61,6 +62,7 @@ import Vocabulary
 
     @Test func `accepts a clock that is behind or barely ahead`() {
         var bound = ServerClockBound()
+        // Before the first response there is no bound.
         #expect(
             bound.bounded(date.advanced(by: .seconds(99)), at: sent)
                 == date.advanced(by: .seconds(99))
@@ -266,9 +268,11 @@ import Vocabulary
         )
         // Many items of one job stay together as long as their runs fit.
         #expect(ClaimBatches((0..<250).map { _ in item(1, runs: 1) }).ranges == [0..<250])
+        // `shareJobs` is true if a job has items in several batches.
         let apart = (0..<250).map { item($0, runs: 1) }
         #expect(!ClaimBatches(apart).shareJobs)
         #expect(ClaimBatches(apart + [item(0, runs: 1)]).shareJobs)
+        // An item is never split, so one with too many runs gets a batch of its own.
         #expect(ClaimBatches([item(1, runs: 5_000), item(2, runs: 1)]).ranges == [0..<1, 1..<2])
     }
 }

@@ -10,10 +10,13 @@ import Vocabulary
 /// A session's `Beat` starts at 0, and rises with each claim and renewal. `expire` succeeds only
 /// if it is given the current one.
 ///
-/// Each test covers one condition, and was seen to fail without it: the cursor's, the policy's, the
-/// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
-/// takeover; the version in an expiry; the head's in a commit; and that runs are cached no longer
-/// than their job.
+/// Each test covers one condition of a transaction, and was seen to fail without it:
+/// - A claim requires an unchanged cursor, policy, calendar and session.
+/// - A finish requires an unchanged cursor.
+/// - A takeover requires the taker's session.
+/// - An expiry requires the session's version.
+/// - A commit requires an unchanged head.
+/// - Runs are cached no longer than their job.
 @Suite(.tags(.integration)) struct `A write in flight` {
     let clock = ManualClock(at: StoreFixture.start)
     let proxy: CuttingProxy
@@ -33,6 +36,7 @@ import Vocabulary
         slow = EtcdLeaseStore(settings)
     }
 
+    /// Creates or edits the object `it`; `id` is both the request id and the body.
     private func put(
         _ id: String,
         policy: ClaimPolicy = StoreFixture.policy(),
@@ -47,6 +51,7 @@ import Vocabulary
         return try await fast.commit([edit], id: RequestID(id), author: "ann").records[0]
     }
 
+    /// A claim of the one `run` that is due 60 seconds after the cursor `from`.
     private func item(
         _ job: ObjectRecord,
         _ run: String,
@@ -157,6 +162,7 @@ import Vocabulary
         // Asked once more, it has won what it had won.
         let again = try await slow.claim(session, id: RequestID("claim"), items: items)
         #expect(again == outcomes)
+        // Each session has made one claim; the repeated request does not count.
         let views = try await fast.sessions()
         #expect(views.map(\.beat) == [Beat(1), Beat(1)])
     }
@@ -305,7 +311,7 @@ import Vocabulary
         } catch StoreError.conflict(let conflict) {
             #expect(conflict.current == edited)
         }
-        #expect(try await fast.changes(after: .zero, limit: 10).count == 2)
+        #expect(try await fast.changes(after: .zero, limit: 10).count == 2)  // Only the two puts.
     }
 
     @Test func `opens no second session of one name`() async throws {

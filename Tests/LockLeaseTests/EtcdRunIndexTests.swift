@@ -53,7 +53,8 @@ import Vocabulary
         #expect(try await ids { $0.states = [.failed] } == [failed])
         try await store.updateRunIndex()
 
-        // Whatever reads this record fails. The index is moved past the damage.
+        // One record is damaged, so a query that reads it fails, as the unfiltered one does below.
+        // The index is marked as current after that write, so that its updates do not read it.
         let keys = await store.keys
         let damage = try await store.send(
             EtcdTransaction(success: [.put(keys.run(unrelated), [0xFF])])
@@ -103,9 +104,11 @@ import Vocabulary
             try await store.updateRunIndex()
             return try await store.read([.all(under: keys.runIndex, .countOnly)]).responses[0].count
         }
-        // This one run has six keys in the index.
+        // The run is listed by tenant, node and scheduled time, and among the failures of its
+        // tenant and of all tenants. The sixth key marks its job as failing.
         #expect(try await countAfterUpdate() == 6)
         var removed = [keys.run(id), keys.closed(id, of: job.uid)]
+        // Without its state, the index is built again instead of being updated.
         if isRebuilt { removed.append(keys.runIndexState) }
         _ = try await store.send(EtcdTransaction(success: removed.map { .delete($0) }))
         #expect(try await countAfterUpdate() == 0)

@@ -152,6 +152,7 @@ import Vocabulary
         let (data, kept) = (server.folder + "/data", server.folder + "/kept")
         try FileManager.default.copyItem(atPath: data, toPath: kept)
         try await server.start()
+        // After a restart, the store is identified again before it is used.
         _ = await outcomeText { try await witnessed.identify() }
         let job = try await put(witnessed, id: "2", body: [1])
         try await server.kill()
@@ -226,7 +227,8 @@ import Vocabulary
         }
         #expect(error.contains("database space exceeded"))
         #expect(warnings.first?.text.contains("of its quota of 8 MiB") == true)
-        // What only reads still works, and a full store has not been away.
+        // Reads still work. A write that is refused for space does not make the store unavailable,
+        // so the second renewal also fails as "full".
         #expect(try await store.snapshot(after: nil, limit: 1).records.count == 1)
         await #expect(throws: StoreError.self) { try await store.renew(session) }
         #expect(await outcomeText { try await store.renew(session) }.contains("full"))
@@ -300,7 +302,7 @@ import Vocabulary
         // Each call of `settings()` gives a new prefix, so this store is apart from those below.
         let owner = EtcdLeaseStore(server.settings())
         _ = try await put(owner)
-        // A store of ours below the prefix of another: its keys are something else to that one.
+        // The keys of a store under `inner` are foreign to a store at the enclosing prefix.
         var settings = server.settings()
         let inner = settings.prefix + "/inner"
         var other = settings
@@ -309,6 +311,7 @@ import Vocabulary
         let error = await outcomeText { try await put(EtcdLeaseStore(settings)) }
         #expect(error.contains("contains keys that are not Rota's, such as \(inner)/"))
         #expect(error.contains("Use another prefix"))
+        // A server that cannot be reached gives a different error than a foreign prefix.
         settings.endpoints = ["127.0.0.1:1"]
         #expect(
             await outcomeText { try await put(EtcdLeaseStore(settings)) }.contains(

@@ -28,6 +28,7 @@ import Vocabulary
         let batches = try #require(try await fixture.other.events(after: start, limit: 10))
         #expect(
             batches.flatMap(\.events) == [
+                // `.attempt` marks an end that a retry follows, and `.finished` the final one.
                 .claimed(open), .ended(failed, .attempt), .claimed(again),
                 .ended(killed, .finished(.killed)),
             ]
@@ -56,6 +57,7 @@ import Vocabulary
         try await fixture.store.closeSession(session)
         let lost = try #require(try await fixture.store.run(grant.run))
         let events = try await fixture.store.events(after: start, limit: 10)?.flatMap(\.events)
+        // A range excludes `from`, so a single skipped time begins one millisecond earlier.
         let skip = SkipRange(
             from: Instant(unixMilliseconds: StoreFixture.at(120).unixMilliseconds - 1),
             through: StoreFixture.at(120),
@@ -75,7 +77,8 @@ import Vocabulary
         let (mine, theirs) = (try await fixture.session("a"), try await fixture.session("b"))
         let jobs = try await makeJobs(count, in: fixture.store)
         fixture.advance(to: 120)
-        // After this the claimant assumes that it knows all cursors.
+        // After this claim, `mine` assumes that it knows all cursors. But `theirs` then takes the
+        // next time of the second job, so `mine` loses that one item.
         let first = jobs.map { fixture.item($0, runs: [60]) }
         _ = try await fixture.store.claim(mine, id: fixture.request(), items: first)
         let taken = fixture.item(jobs[1], from: 60, runs: [120])
@@ -172,7 +175,7 @@ import Vocabulary
         }
     }
 
-    /// Asks again and again, from where it has come to.
+    /// Polls the feed, each time from the last position read, until it has `count` events.
     private func follow(
         _ store: any LeaseStore,
         after start: EventPosition,

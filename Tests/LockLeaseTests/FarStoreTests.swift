@@ -15,6 +15,7 @@ import Vocabulary
     /// One store as two processes see it, 5 ms away from both.
     private func remoteFixture(_ backEnd: BackEnd) throws -> StoreFixture {
         try StoreFixture { clock in
+            // The only other server is etcd. Each is reached through a proxy that adds the delay.
             guard backEnd == .postgres else {
                 var settings = try EtcdServer.share().settings()
                 let relay = try ServerProxy(to: settings.endpoints[0], roundTrip: .milliseconds(5))

@@ -95,7 +95,7 @@ struct FlowFixture {
             completion.dropped = dropped
             return completion
         }
-        // Twice, as after an answer that was lost.
+        // The ends are reported twice, through both processes, as after a lost response.
         for store in [fixture.store, fixture.other] {
             _ = try await store.finish(session, completions: completions)
         }
@@ -136,7 +136,7 @@ struct FlowFixture {
         return try await fixture.other.runs(filter)
     }
 
-    /// Such as `b 60`: its job, and the seconds of its instant.
+    /// Returns the grant's job and its scheduled time in seconds after the start, as in `b 60`.
     func label(_ grant: Grant) -> String {
         let seconds = StoreFixture.at(0).duration(to: grant.key.scheduledTime).milliseconds / 1_000
         return "\(grant.key.job.text.dropFirst("uid-".count)) \(seconds)"
@@ -153,7 +153,7 @@ struct FlowFixture {
         _ = try await fixture.store.backfill(order, id: fixture.request(), author: "ann")
     }
 
-    /// Orders the next attempt of a job at the first minute.
+    /// Orders another attempt for the job's scheduled time at minute 1.
     func rerun(
         _ name: String,
         _ scope: FlowOrder.Rerun.Scope = .failure
@@ -162,7 +162,7 @@ struct FlowFixture {
         return try await fixture.other.applyFlowOrder(.rerun(order), posting: [])
     }
 
-    /// Says that a job was done by hand at the first minute.
+    /// Records `state` as the outcome of the job's time at minute 1, without running the job.
     func mark(
         _ name: String,
         as state: RunState = .succeeded,

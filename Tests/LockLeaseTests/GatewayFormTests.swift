@@ -23,6 +23,7 @@ import Vocabulary
             ]
         )
         var writer = GatewayWriter()
+        // In Base64, `YQ==` is a, `AQI=` is [1, 2], and `Yg==` is b, where the prefix a ends.
         writer.write(transaction)
         #expect(
             String(decoding: writer.bytes, as: UTF8.self) == #"""
@@ -147,6 +148,7 @@ import Vocabulary
 
     @Test(arguments: [
         "", "{", "[", "null", #"{"header":{"revision":"x"}}"#, #"{"succeeded":1}"#,
+        // The keys `a` and `YR===` are not valid Base64.
         #"{"responses":[{"response_range":{"kvs":[{"key":"a"}]}}]}"#, #"{"responses":{}}"#,
         #"{"header":{"revision":"99999999999999999999999"}}"#, #"{"a":"unended"#, #"{"a"1}"#,
         #"{"a":"\"#, #"{"responses":[{"response_range":{"kvs":[{"key":"YR==="}]}}]}"#,

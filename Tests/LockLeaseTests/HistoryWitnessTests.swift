@@ -4,6 +4,9 @@ import Testing
 import Vocabulary
 
 /// A store that is rolled back, as by a restored file or a lost tail.
+///
+/// A witness remembers the newest revision and write count that it has seen. `identify()` compares
+/// the store with them and throws if it went back, so tests call it without using its result.
 @Suite struct `A store that was rolled back` {
     let clock = ManualClock(at: StoreFixture.start)
     let model: InMemoryLeaseStore
@@ -160,6 +163,7 @@ import Vocabulary
         try await restoreAndDetect()
         let other = WitnessedStore(model, witness: HistoryWitness())
         let theirs = try await other.openSession(StoreFixture.node("b"), term: .seconds(10))
+        // Another member's renewals raise the write count beyond the one that was lost.
         for _ in 0..<5 { _ = try await other.renew(theirs) }
         #expect(await refusal { try await put("job", id: "1") } != nil)
         _ = try await other.acceptHistory()
@@ -172,6 +176,7 @@ import Vocabulary
         let first = WitnessedStore(model, witness: HistoryWitness(path: path))
         let backup = await model.backUp()
         _ = try await put("job", id: "1")
+        // This saves the position after the edit in the file, which the second witness reads.
         _ = try await first.identify()
         await model.restore(backup)
         let second = WitnessedStore(model, witness: HistoryWitness(path: path))

@@ -36,6 +36,7 @@ import Vocabulary
             )
             let session = try await mine.openSession(identity, term: .seconds(10))
             guard let job = try await mine.object(StoreFixture.key("job")) else { return }
+            // The child claims the earliest possible time, and dies while that run is open.
             let next = job.createdAt.advanced(by: .milliseconds(1))
             let plan = PlannedRun(scheduledTime: next, run: RunID("run-1"), cause: .schedule)
             let item = ClaimItem(

@@ -21,6 +21,7 @@ import Vocabulary
         for query in queries {
             let page = try await store.timerPage(query, bytes: 1_000)
             let (isCut, count) = (page.isCut, page.timers.count)
+            // The limit of 1,000 bytes is approximate, and a page has at least one timer.
             #expect(isCut && (1...2).contains(count))
             var found: [String] = []
             try await store.scanTimers(from: query, bytes: 2 << 20) { timer in
@@ -40,6 +41,7 @@ import Vocabulary
         }
         #expect(try await timers.end(grants) == keys.map { _ in .recorded(retry: nil) })
         #expect(try await store.pruneTimers { _, _ in .zero } == keys.count)
+        // Only `small`, which is not due, is left, and it fits into a page.
         #expect(try await timers.counts() == [.waiting: 1])
         #expect(try await !store.timerPage(queries[0], bytes: 1_000).isCut)
     }
@@ -50,6 +52,7 @@ import Vocabulary
         // As many timers as make 9 MiB.
         let keys = (0..<(9 << 20) / size).map { "k\($0)" }
         try await timers.change(.set(timers.setting(0, String(repeating: "x", count: size))), keys)
+        // Both batches have 9 MiB, but only timers above 64 KiB count as large.
         if size > TimerData.byteLimit {
             await #expect(throws: TimerOrder.needsSplitting) {
                 try await timers.change(.cancel, keys)
@@ -64,6 +67,8 @@ import Vocabulary
     /// Of a quota of 400 bytes, 300 may be used, and a large timer counts three times its size.
     ///
     /// `large`: the bytes of existing large timers. `expected`: how many more of 10 bytes fit.
+    /// `used` is what etcd reports, which includes one copy of `large`. So the fourth row has
+    /// 300 - 150 - 2 * 50 = 50 bytes free, and each new timer takes 30.
     @Test(arguments: [(0, 0, 10), (150, 0, 5), (0, 50, 5), (150, 50, 1), (300, 0, 0)])
     func `leave a quarter of etcd free`(used: Int, large: Int, expected: Int) {
         var space = LargeTimerSpace(quota: 400, used: used, large: ["old": large])

@@ -3,6 +3,9 @@ import Vocabulary
 
 @testable import LockLease
 
+/// Closing or taking over a session records its open runs as lost; their reports then come late.
+///
+/// In these tests, a report of `.returned` says that the task never began.
 @Suite struct `The report of a run that was taken over` {
     @Test(arguments: BackEnd.allCases)
     func `is only shown once another attempt has begun`(_ backEnd: BackEnd) async throws {
@@ -118,6 +121,7 @@ import Vocabulary
         try await flow.end(flow.claimScheduled("a"))
         let grants = try await flow.claimDue("b")
         try await flow.fixture.store.closeSession(flow.session)
+        // The kill affects only `c`, which still waits; the run of `b` is already lost.
         #expect(try await flow.jobsChanged(by: FlowOrder.kill) == ["c"])
         try await flow.end(grants, as: .returned)
         #expect(try await flow.dueJobs() == [])

@@ -42,6 +42,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `removes a single key that has expired`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
+        // The prefix "a" is itself a key, and both of its expiries are due in the same pruning.
         let expiries = [9, 10].map { LedgerWrite.expire("a", at: StoreFixture.at($0)) }
         try await fixture.store.post([.put("a", [1]), .put("b", [2])] + expiries)
         try await fixture.store.pruneLedger(at: StoreFixture.at(11))
@@ -131,6 +132,8 @@ import Vocabulary
         let fixture = try StoreFixture(backEnd)
         let (session, job) = (try await fixture.session(), try await fixture.put())
         try await fixture.store.addUpRuns()
+        // Run N starts at minute N and lasts N seconds; the third stays open. After each run, both
+        // stores aggregate at the same time.
         var ids: [RunID] = []
         for (minute, state) in [(Int64(1), RunState.failed), (2, .succeeded), (3, .open)] {
             let grant = try await fixture.claimRun(

@@ -145,12 +145,14 @@ import Vocabulary
         var retention = StoreRetention()
         retention.batches = 2
         _ = try await fixture.store.prune(retention)
+        // Batches 2 and 3 are kept, so revision 1 is the oldest from which changes can be read.
         let floor = Revision(epoch: 1, sequence: 1)
         await #expect(throws: StoreError.compacted(oldest: floor)) {
             try await fixture.store.changes(after: .zero, limit: 10)
         }
         let kept = try await fixture.store.changes(after: floor, limit: 10)
         #expect(kept.map(\.position.revision.sequence) == [2, 3])
+        // A revision from an unknown epoch is refused in the same way.
         await #expect(throws: StoreError.compacted(oldest: floor)) {
             try await fixture.store.changes(after: Revision(epoch: 9, sequence: 2), limit: 10)
         }
@@ -166,6 +168,7 @@ import Vocabulary
         _ = try await fixture.session()
         let after = try await fixture.other.identify()
         #expect(after.id == before.id)
+        // The job and the session are one write each.
         #expect(after.writes == before.writes + 2)
     }
 }

@@ -44,6 +44,8 @@ extension StoreFixture {
     func restoreRuns(of job: ObjectRecord) async throws -> [RunRecord] {
         let runs = (Int64(0)..<400).map { number in
             let claimed = Self.at(number * 10)
+            // Runs are claimed 10 s apart. The backfilled times are 1, 6, 11 s and so on, which
+            // never equal a punctual one.
             let time = number < 200 ? claimed : Self.at((number - 200) * 5 + 1)
             var run = RunRecord(
                 id: RunID(RunID.first(at: claimed)),

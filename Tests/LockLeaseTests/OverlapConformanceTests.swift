@@ -2,6 +2,9 @@ import LockLease
 import Testing
 import Vocabulary
 
+/// Times are seconds after the start, and `claimRun` opens a run, by default the one at 60.
+///
+/// `.won([])` means that the cursor moved but nothing started: the times were skipped or queued.
 @Suite struct `Overlap` {
     /// The skip of the one time `seconds`; a range excludes its `from`, a millisecond earlier.
     static func skipped(_ seconds: Int64, _ reason: SkipReason) -> SkipRange {
@@ -59,6 +62,7 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(.forbid))
         fixture.advance(to: 600)
         let item = fixture.item(job, runs: [60, 120, 180], cause: .catchUp)
+        // The run for 60 starts. The others wait, and each becomes due when the one before ends.
         var grant = try await fixture.claim(session, item).grant()
         #expect(try await fixture.dueStarts().isEmpty)
         for expected: Int64 in [120, 180] {
@@ -95,6 +99,7 @@ import Vocabulary
         let session = try await fixture.session()
         let job = try await fixture.put(policy: StoreFixture.policy(.queue))
         let first = try await fixture.claimRun(session, job)
+        // This counter advances when a start is queued, and again when it is unblocked.
         let pulse = try await fixture.store.pulse().pendingStarts
         fixture.advance(to: 180)
         #expect(

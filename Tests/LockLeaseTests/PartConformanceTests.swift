@@ -55,6 +55,7 @@ import Vocabulary
         try await flow.end(parts.dropFirst())
         let batches = try #require(try await flow.fixture.other.events(after: start, limit: 20))
         var consequences: [RunConsequence] = []
+        // The first failure is retried, two ends leave other shards open, and the last one decides.
         for case .ended(_, let consequence) in batches.flatMap(\.events) {
             consequences.append(consequence)
         }
@@ -77,10 +78,11 @@ import Vocabulary
         let own = try await flow.claimDue()
         #expect(own.map(\.cause) == [.shard(on: NodeName("n1"))])
         try await flow.end(own)
+        // The other 49 shards still wait, so the next scheduled time is skipped as an overlap.
         try await flow.claimScheduled("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
         flow.fixture.advance(to: 180)
-        // After the start deadline of two minutes, this node may claim the other nodes' shards.
+        // The shards were due at 60 s. After the deadline of two minutes, any node may claim them.
         #expect(try await flow.claimDue().count == 49)
     }
 
@@ -103,6 +105,7 @@ import Vocabulary
         #expect(first.map(\.key.job.text) == ["uid-b"])
         flow.fixture.advance(to: 70)
         #expect(try await flow.claimDue() == [])
+        // The slot becomes free at 70 s, but `a` cannot have it yet: `c` has a higher priority.
         try await flow.end(first)
         #expect(try await flow.claimDue("a") == [])
         // The free slot was reserved for `c` for two seconds.
@@ -144,12 +147,14 @@ import Vocabulary
         let spec: Value = hasShards ? ["retries": 1, "shards": 2] : ["retries": 1]
         let flow = try await FlowFixture(backEnd, ["a": spec, "tidy": ["after": ["a": "ended"]]])
         var grants = try await flow.claimScheduled("a")
+        // With shards, the second succeeds, so that only the first one's retry is pending below.
         if hasShards {
             grants = try await flow.claimDue()
             try await flow.end(grants.dropFirst())
         }
         try await flow.end(grants.prefix(1), as: .failed)
         #expect(try await flow.dueJobs() == ["a"])
+        // Killing the failed run cancels its retry, so `a` has ended and `tidy` becomes due.
         _ = try await flow.fixture.store.kill(
             flow.fixture.killOrder(try #require(grants.first).run)
         )

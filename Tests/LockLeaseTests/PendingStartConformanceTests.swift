@@ -16,7 +16,7 @@ import Vocabulary
         #expect(first.cause == .manual(by: "ann"))
         #expect(first.name == job.key)
         #expect(first.notBefore == StoreFixture.start)
-        // The fixture starts on a whole second, which a schedule could name as well.
+        // A manual start avoids whole seconds, which a schedule could name, so it is 1 ms later.
         #expect(first.key.scheduledTime == StoreFixture.start.advanced(by: .milliseconds(1)))
         #expect(try await fixture.store.pulse().pendingStarts == pulse + 1)
         #expect(try await fixture.store.addManualStart(job.key, id: id, author: "ann") == first)
@@ -67,6 +67,8 @@ import Vocabulary
             id: fixture.request(),
             author: "bob"
         )
+        // Each row has a filter and a limit, then the expected starts and whether more remain.
+        // `first` has been claimed, so it is in no page.
         let pages: [(PendingStartFilter, limit: Int, [PendingStart], isCut: Bool)] = [
             (.tenant(nil), 2, [second, third], false), (.tenant(nil), 1, [second], true),
             (.tenant(job.key.tenant), 9, [second, third], false), (.tenant("none"), 9, [], false),
@@ -99,7 +101,7 @@ import Vocabulary
         #expect(try await fixture.store.cancel(second.id, of: job.uid, by: "ann") == nil)
         _ = try await fixture.claim(session, fixture.item(job, first)).grant()
         #expect(try await fixture.store.cancel(first.id, of: job.uid, by: "ann") == nil)
-        // An instant that was due while a run was under way has a verdict all the same.
+        // A scheduled time that is queued behind the open run is recorded as a skip when cancelled.
         fixture.clock.advance(by: .seconds(60))
         _ = try await fixture.claim(session, fixture.item(job, from: 0, runs: [60]))
         let waiting = try #require(try await fixture.store.pendingStarts(of: job.uid).first)
@@ -223,6 +225,7 @@ import Vocabulary
         let early = try await fixture.claim(session, fixture.item(job, retry))
         #expect(early == .early(clock: StoreFixture.at(60)))
         fixture.clock.advance(by: .seconds(30))
+        // After this edit, a claim must name the new revision of the job.
         let new = try await fixture.put(body: "[]", policy: StoreFixture.policy(.allow(limit: nil)))
         #expect(
             try await fixture.claim(session, fixture.item(job, retry))
@@ -270,6 +273,8 @@ import Vocabulary
     ) async throws {
         let fixture = try StoreFixture(backEnd)
         var expected: [PendingStart] = []
+        // All starts are due, but nobody claims them. Each job gets at most two of its own listed,
+        // so the older backlogs do not hide the start of "new".
         for (name, count) in [("stuck", 5), ("also-stuck", 3), ("new", 1)] {
             let job = try await fixture.put(name, policy: StoreFixture.policy(.allow(limit: nil)))
             for number in 1...count {
@@ -288,6 +293,7 @@ import Vocabulary
     func `is found by its request even without its job`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
         let (job, request) = (try await fixture.put(), fixture.request())
+        // Repeating the request returns the first start, even if it names a missing job.
         let first = try await fixture.store.addManualStart(job.key, id: request, author: "ann")
         #expect(
             try await fixture.other.addManualStart(

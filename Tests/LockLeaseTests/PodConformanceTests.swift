@@ -17,7 +17,10 @@ import Vocabulary
         return try await flow.fixture.other.runs(filter)
     }
 
-    /// Lets two callers try to adopt the first unwatched run, checks that only the first succeeds,
+    /// Adopts the first unwatched run, and returns the new run that continues it.
+    ///
+    /// Two callers try in turn, and only the first may succeed. The former run must end as
+    /// `returned`, and the new one must keep its Pod and its claim time.
     /// and returns the run that continues it.
     private func adopt(_ flow: FlowFixture, by session: SessionID) async throws -> Grant {
         let former = try #require(try await unwatched(flow).first)
@@ -87,6 +90,7 @@ import Vocabulary
     {
         var flow = try await FlowFixture(backEnd, ["a": Self.spec])
         let first = try await flow.claimScheduled("a")
+        // The job is paused in every case; an empty spec also replaces the Pod with a command.
         try await flow.put(["a": fate == "edited" ? [:] : Self.spec], paused: "a")
         if fate == "deleted" { _ = try await flow.fixture.delete("a") }
         try await flow.end(first, as: .returned)
@@ -102,6 +106,8 @@ import Vocabulary
             ["a": Self.spec.with(["shards": 2]), "b": ["after": "a"]]
         )
         try await flow.claimScheduled("a")
+        // The claim of the scheduled time has queued both shards. `b` must wait for the second,
+        // although the first ends twice: once as `returned`, and once after its adoption.
         let parts = try await flow.claimDue()
         try await flow.end(parts.prefix(1), as: .returned)
         try await flow.end([adopt(flow, by: flow.session)])

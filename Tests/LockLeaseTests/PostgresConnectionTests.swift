@@ -102,6 +102,7 @@ import Vocabulary
         }
         // Each of the ten renewals counts as one heartbeat.
         #expect(try await store.sessions().map(\.beat) == [Beat(10)])
+        // The refusal is reported: a member wants 3 connections by default, and the role allows 1.
         #expect(try await store.examine().map(\.code) == ["store-connection-refused"])
         #expect(
             try await store.connectionBudget()
@@ -110,6 +111,7 @@ import Vocabulary
     }
 
     @Test func `no other client of the server or pooler finds a setting or a lock`() async throws {
+        // Two stores use the server first. A plain client then looks for session state they left.
         let fixtures = try [PostgresFixture(), PostgresFixture()]
         for fixture in fixtures {
             let job = try await fixture.put()

@@ -15,6 +15,7 @@ struct PostgresFixture {
     /// Directly.
     let other: PostgresLeaseStore
     let url: String
+    /// The name in the `?schema=NAME` with which `url` ends.
     var schema: String { url.split(separator: "=").last.map(String.init) ?? "" }
 
     /// Two stores on one server, with settings that `adjust` has changed.
@@ -23,6 +24,7 @@ struct PostgresFixture {
         _ adjust: (inout PostgresStoreSettings) -> Void = { _ in }
     ) throws {
         url = try server ?? PostgresServer.freshURL()
+        // This is the HOST:PORT of the URL.
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         proxy = try ServerProxy(to: String(place))
         let clock = clock

@@ -58,7 +58,9 @@ struct PostgresFlowLockTests {
         }
     }
 
-    /// Ends `grants`, which must wait for the member; `meanwhile` must not.
+    /// Ends `grants` of `a`, and checks that this waits for the member and then makes `b` due.
+    ///
+    /// `meanwhile` runs during the wait, and must not be blocked.
     private func endWaiting(
         _ grants: [Grant],
         in lane: CommitLane,
@@ -75,6 +77,7 @@ struct PostgresFlowLockTests {
 
     /// `visible` counts the later claim's events that can be read while `statement` is uncommitted.
     @Test(arguments: [
+        // The first statement only takes a transaction id; the second writes an event.
         ("SELECT pg_current_xact_id()", 1), ("INSERT INTO event(at, body) VALUES(0, '')", 0),
     ])
     func `only a writer of events blocks the event feed`(
@@ -143,6 +146,7 @@ struct PostgresFlowLockTests {
             return TimerOrder(.change(changes, revision: job.revision, capacity: 9), of: job.uid)
         }
         _ = try await postgres.other.identify()
+        // The member holds the lock of the first order, so the second has to wait.
         let locks = await postgres.other.aliasLocks(for: orders[0])
         try hold([try #require(locks)])
         let store = flows.fixture.store
@@ -151,6 +155,7 @@ struct PostgresFlowLockTests {
         _ = try member.run([Step("COMMIT")], until: PostgresFixture.soon)
         let added = try await outcome.added
         #expect(added == 1)
+        // The first order finds the second's timer under its alias, and adds none.
         #expect(try await store.timers(orders[0], posting: []).added == 0)
     }
 }

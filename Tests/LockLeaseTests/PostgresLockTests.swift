@@ -37,6 +37,7 @@ import Vocabulary
         #expect(error?.description.contains("idle in transaction") == true)
         // Heartbeats continue meanwhile, and the store is neither lost nor in doubt.
         #expect(try await fixture.store.renew(session).beat == Beat(1))
+        // The server now ends the stalled session after 100 ms, which releases its lock.
         let timeout = "SELECT set_config('idle_in_transaction_session_timeout', '100ms', false)"
         _ = try stopped.run([Step(timeout)], until: soon)
         var outcomes: [ClaimOutcome] = []
@@ -181,6 +182,7 @@ import Vocabulary
             try editor.run([isWaiting], until: soon)[0].first?.integer(0) == 1
         }
         _ = try editor.run([Step("COMMIT")], until: soon)
+        // The claim has waited for the edit, and then sees the sequence number that it wrote.
         #expect(try await outcome == [.stale(current: Revision(epoch: 1, sequence: 99))])
         #expect(try await fixture.other.runs(RunFilter()).isEmpty)
     }
@@ -205,6 +207,7 @@ import Vocabulary
         await #expect(throws: StoreError.sessionLost) {
             try await fixture.store.claim(session, id: RequestID("late"), items: [item])
         }
+        // Only the two claims before the session's end have left runs.
         #expect(try await fixture.other.runs(RunFilter()).count == 2)
     }
 
@@ -238,6 +241,7 @@ import Vocabulary
                     )
                 ]
         )
+        // The other process's run is still open, so the next time is skipped as an overlap.
         let third = try await fixture.nextItem(job)
         let skipped = try await fixture.store.claim(mine, id: RequestID("4"), items: [third])
         #expect(skipped == [.won([])])

@@ -59,7 +59,7 @@ import Vocabulary
             StoreFixture.node("a"),
             term: .seconds(10)
         )
-        // The second claim of a job takes one round trip, so that what is lost is the COMMIT.
+        // After these claims, the next takes one round trip, so the lost request has the COMMIT.
         for round in 0..<2 {
             let item = try await fixture.nextItem(job)
             _ = try await fixture.store.claim(session, id: RequestID("\(round)"), items: [item])
@@ -86,6 +86,7 @@ import Vocabulary
             term: .seconds(10)
         )
         let items = [try await fixture.nextItem(job)]
+        // A job's first claim takes several round trips, so the lost request has no COMMIT.
         fixture.proxy.loseNextQuestion()
         await expectFailure(\.isUnavailable) {
             try await fixture.store.claim(session, id: RequestID("lost"), items: items)

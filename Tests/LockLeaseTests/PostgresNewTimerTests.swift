@@ -4,7 +4,9 @@ import TestSupport
 import Testing
 import Vocabulary
 
-/// Timers that are set after another one, and so without a read.
+/// New timers that the store writes without reading first, using what it read for an earlier one.
+///
+/// The timer `first`, which `init` sets, is that earlier one.
 @Suite(.tags(.integration))
 struct PostgresNewTimerTests {
     private let fixture: PostgresFixture

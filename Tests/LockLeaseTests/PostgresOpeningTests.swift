@@ -9,6 +9,7 @@ import Vocabulary
 @Suite struct `A schema for a PostgreSQL store` {
     private let soon = PostgresFixture.soon
     let url: String
+    /// The name at the end of `url`, which some tests also use as the name of a role.
     var schema: String { url.split(separator: "=").last.map(String.init) ?? "" }
 
     init() throws {
@@ -19,6 +20,7 @@ import Vocabulary
     func `whose pending starts warn of something is used as any other`() async throws {
         let fixture = try PostgresFixture()
         let job = try await fixture.put()
+        // A claim moves the job's cursor, so this trigger makes the server warn during the claim.
         _ = try fixture.connection().execute(
             """
             CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql

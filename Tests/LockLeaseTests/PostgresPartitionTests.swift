@@ -11,7 +11,8 @@ import Vocabulary
 @Suite(.tags(.integration)) struct PostgresPartitionTests {
     /// Makes the first schema, with 2,500 runs (ids 1000 to 3499) of three jobs, and one skip.
     ///
-    /// Runs with odd ids are lost.
+    /// Run `n` belongs to job `n % 3`, and is lost if `n` is odd. The skip covers seven times. The
+    /// empty table `failure` and the grant are there to check what the conversion does with them.
     private func fillPartitions(of fixture: PostgresFixture, by admin: Connection) async throws {
         try admin.execute(
             """
@@ -68,7 +69,7 @@ import Vocabulary
             }
             #expect(try await fixture.store.runs(filter) == runs && runs.count == 2_500)
             #expect(
-                // The newest runs of the three jobs are 3497 to 3499.
+                // The jobs' newest runs are 3497 to 3499, of which the odd ones are lost.
                 try await fixture.store.lastFailures(in: "default").map(\.id.text) == [
                     "3499", "3497",
                 ]

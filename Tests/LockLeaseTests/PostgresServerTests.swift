@@ -107,6 +107,7 @@ import Vocabulary
         fixture.clock.advance(by: .seconds(3_600))
         let session = try await store.openSession(StoreFixture.node("a"), term: .seconds(10))
         try await PostgresServer.run(["stop", folder])
+        // The file `place` names the folder that holds the data directory of the server.
         let place = try String(contentsOfFile: folder + "/place", encoding: .utf8)
             .trimmingCharacters(in: .whitespacesAndNewlines)
         try await copy("\(place)/data", to: "\(place)/yesterday")
@@ -129,6 +130,8 @@ import Vocabulary
             return false
         }
         _ = try await store.acceptHistory()
+        // The run was lost with the restore. Accepting moves the cursor to the present, so that its
+        // time is not run again.
         #expect(try await fixture.other.runs(RunFilter()).isEmpty)
         #expect(try await fixture.other.cursors(of: [job.uid]) == [job.uid: fixture.clock.now])
         try await PostgresServer.run(["remove", folder])
@@ -151,6 +154,7 @@ import Vocabulary
             _ = try admin.run([.once("SELECT pg_reload_conf()")], until: PostgresFixture.soon)
             try admin.waitForSetting("synchronous_standby_names", names)
         }
+        // Commits now wait for a standby named `nobody`, which does not exist.
         try set("nobody")
         await eventually("it is remarked upon") {
             let remarks = try? await fixture.other.examine()
@@ -174,7 +178,8 @@ import Vocabulary
             return impatient
         }
         await eventually("the same store recovers") { (try? await impatient.identify()) != nil }
-        // The wait is cancelled here: the commit is done, as reported, but on one machine only.
+        // The claim is resent and its wait for the standby is cancelled. PostgreSQL then reports a
+        // commit that only one machine has, so the store must call the outcome unknown.
         _ = try await fixture.other.identify()
         let cancelling = Task { [url] in try await Self.cancelWaiting(at: url) }
         let error = await expectFailure(\.isUnknown) {

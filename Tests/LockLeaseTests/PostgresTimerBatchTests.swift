@@ -153,6 +153,7 @@ struct PostgresTimerBatchTests {
         #expect(try claimed.map { try $0.get().grants.count } == [4, 2, 0])
     }
 
+    /// Only `p` needs its tenant's lock, so the claim of the other tenant's job commits separately.
     @Test func `a pool's job does not make a batch lock another tenant`() async throws {
         let policy = StoreFixture.policy(.allow(limit: nil))
         let edit = ObjectEdit(

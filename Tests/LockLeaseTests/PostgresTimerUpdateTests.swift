@@ -30,6 +30,7 @@ struct PostgresTimerUpdateTests {
         let plan = try connection.run([explain], until: PostgresFixture.soon)[0].map {
             $0.text(0) ?? ""
         }
+        // A Tid Scan fetches rows directly by their locations (`ctid`).
         let scans = plan.filter { $0.contains("Scan") && $0.contains(" on timer") }
         #expect(scans.count == 1 && scans.allSatisfy { $0.contains("Tid Scan") }, "\(plan)")
     }

@@ -27,6 +27,7 @@ import Vocabulary
             id: fixture.request(),
             author: "ann"
         )
+        // The open run fills the quota until its session expires and the run is taken over as lost.
         let heir = try await fixture.session("b")
         #expect(try await fixture.claim(heir, fixture.item(job, start)) == .overQuota)
         try await fixture.expire(session)
@@ -75,6 +76,7 @@ import Vocabulary
             async let rival = fixture.other.claim(b, id: fixture.request(), items: theirs)
             let outcomes = try await fixture.store.claim(a, id: id, items: ours)
             #expect(try await (outcomes + rival).count { $0 == .overQuota } == 3)
+            // A repeated claim gets the same outcomes and, as the next round shows, uses no quota.
             #expect(try await fixture.store.claim(a, id: id, items: ours) == outcomes)
         }
     }

@@ -39,8 +39,10 @@ import Vocabulary
 
         let id = fixture.request()
         let batch = try await fixture.other.commit(edits, id: id, author: "ann")
+        // Repeating the request returns the same result.
         #expect(try await fixture.other.commit(edits, id: id, author: "ann") == batch)
         let new = try #require(try await fixture.store.object(namesake.key))
+        // The old name is left with a tombstone, which has a uid of its own.
         let left = try #require(try await fixture.store.object(old.key))
         #expect(batch.records == [new, left] && batch.isChained)
         #expect(new.uid == old.uid && new.createdAt == old.createdAt)
@@ -55,6 +57,7 @@ import Vocabulary
         let next = try await fixture.claimRun(session, new, from: 60, at: 120)
         #expect(next.fence > theirs.fence)
         #expect(try await fixture.store.run(next.run)?.name == new.key)
+        // The run and the manual start from before the rename are still valid.
         #expect(try await fixture.finish(session, open) == .recorded(retry: nil))
         #expect(try await fixture.claim(session, fixture.item(new, start)).grants.count == 1)
 

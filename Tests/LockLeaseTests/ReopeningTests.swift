@@ -78,7 +78,7 @@ import Vocabulary
             try await fixture.claim(session, fixture.item(reopened, runs: [10])).grants.count == 1
         )
 
-        // A plan for another cursor moves nothing.
+        // The plan is for a cursor at 1,000. It is now at 10, so the same edit does not move it.
         let again = try await fixture.store.commit([edit], id: fixture.request(), author: "ann")
             .records[0]
         fixture.advance(to: 1_020)

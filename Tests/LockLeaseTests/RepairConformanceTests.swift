@@ -4,6 +4,8 @@ import Vocabulary
 
 /// Guards against a repair that works on another instant, or runs what it should not.
 ///
+/// By default `rerun` refuses a time that has succeeded. `.always` allows that, and
+/// `.withoutDownstream` allows it only if no other job has followed the success.
 /// `rerun` and `mark` always apply to the first scheduled time, at second 60.
 @Suite struct `A repair` {
     /// The chain a → b → c, in which c uses the result `rows` of b.
@@ -194,6 +196,7 @@ import Vocabulary
     ) async throws {
         let flow = try await FlowFixture(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
         try await flow.end(flow.claimScheduled("a"), as: .failed)
+        // Whether `tidy` was running or only waiting, it runs once more after the rerun of `a`.
         let tidying = hasBegun ? try await flow.claimDue() : []
         _ = try await flow.rerun("a")
         #expect(try await flow.dueJobs() == ["a"])

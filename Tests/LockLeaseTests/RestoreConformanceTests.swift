@@ -68,6 +68,7 @@ import Vocabulary
             reason: .history
         )
         #expect(try await fixture.skips(job) == [unknown])
+        // The cursor is already at 600, so a claim of the scheduled time 180 is refused.
         let late = fixture.item(restored, from: 120, runs: [180])
         #expect(
             try await fixture.claim(fixture.session(), late) == .taken(cursor: StoreFixture.at(600))
@@ -78,6 +79,7 @@ import Vocabulary
     func `reopens no scheduled time when its clock is behind`(_ backEnd: BackEnd) async throws {
         let fixture = try fixture(backEnd, at: 10)
         try await restore(job, into: fixture)
+        // The store's clock is at 10, so the cursor moves to the backup's time (130) instead.
         #expect(try await fixture.store.cursors(of: [job.uid]) == [job.uid: backup.createdAt])
     }
 
@@ -159,7 +161,8 @@ import Vocabulary
             )
             fences.append(grant.fence.rawValue)
         }
-        // The numbers of an epoch begin at a million millions times the epoch.
+        // Fences of epoch 13 begin at 13 × 10^12, plus one for each millisecond since the backup.
+        // The second restore is 5,400 s later than the first.
         #expect(fences[0] > 13_000_000_000_000 && fences[1] > fences[0] + 1_000_000)
     }
 

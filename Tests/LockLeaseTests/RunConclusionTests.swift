@@ -84,6 +84,7 @@ import Vocabulary
                 "\(row.testDescription)"
             )
         }
+        // The totals computed from the events count each failure once, also after a late report.
         let events =
             try await flow.fixture.other.events(
                 after: EventPosition(epoch: flow.fixture.other.eventHead().epoch, commit: 0),
@@ -104,6 +105,7 @@ import Vocabulary
                 try await timers.claimDue().first { $0.cause.timer == TimerKey(key) }
             )
             let attempt = try #require(try await timers.timer(key).run)
+            // With `isLate`, the run is first closed as lost, as a takeover would do.
             let loss = Completion(losing: attempt, because: Reasons.endings.nodeLost(attempt.node))
             // The report comes twice, as after an answer that was lost.
             let report = completion(row, of: grant)

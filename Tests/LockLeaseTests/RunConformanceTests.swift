@@ -139,6 +139,7 @@ import Vocabulary
         try await fixture.finish(session, other, as: .failed)
         #expect(try await fixture.dueStarts().count == 2)
         let record = try #require(await fixture.store.kill(fixture.killOrder(grant.run)))
+        // The run has already ended, so it gets no kill order and only loses its retry.
         #expect(record.state == .failed && record.kill == nil)
         #expect(try await fixture.dueStarts().map(\.cause) == [.retry(of: other.run)])
     }
@@ -203,6 +204,7 @@ import Vocabulary
                 try await fixture.claimRun(session, job, from: minute * 60 - 60, at: minute * 60)
             )
         }
+        // The first run stays open. Of the four that end, the job keeps the newest two.
         for grant in grants.dropFirst() { try await fixture.finish(session, grant) }
         #expect(try await fixture.store.prune(StoreRetention()) == 2)
         let kept = try await fixture.store.runs(RunFilter()).map(\.id)
@@ -211,7 +213,7 @@ import Vocabulary
         fixture.clock.advance(by: .seconds(31 * 86_400))
         _ = try await fixture.store.prune(StoreRetention())
         #expect(try await fixture.store.runs(RunFilter()).map(\.id) == [grants[0].run])
-        // What is pruned stays decided.
+        // The time of a pruned run cannot be claimed again, since the job's cursor is past it.
         let again = try await fixture.claim(session, fixture.item(job, from: 60, runs: [120]))
         #expect(again == .taken(cursor: StoreFixture.at(300)))
     }

@@ -57,6 +57,7 @@ import Vocabulary
             counts.insert(try await secondsOfRuns(of: job, in: fixture).count)
         }
         #expect(try await pruned == 12 * RunPruneSchedule.pageSize - 1)
+        // A length other than the first and the last proves that a read ran between two pages.
         #expect(counts.count > 2, "it was seen only before and after")
     }
 

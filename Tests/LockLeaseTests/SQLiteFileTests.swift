@@ -57,6 +57,7 @@ import Vocabulary
         try await fixture.store.closeSession(session)
         let before = try await fixture.store.identify().writes
         fixture.clock.advance(by: .seconds(2 * 3_600))
+        // Pruning the session must not subtract its 50 renewals from the count of writes.
         #expect(try await fixture.store.prune(StoreRetention()) == 1)
         #expect(try await fixture.store.identify().writes > before)
     }
@@ -156,6 +157,7 @@ import Vocabulary
         let before = try await store.identify()
         await store.shutDown()
         do {
+            // Make the file look like schema 1, which lacks this index.
             try Connection(path: path).execute("DROP INDEX run_kill; PRAGMA user_version=1")
         }
         let again = try SQLiteLeaseStore(path: path)
@@ -174,6 +176,7 @@ import Vocabulary
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 1)
         await store.shutDown()
+        // Opening has to recreate these, but VACUUM leaves no free page and the file may not grow.
         try Connection(path: path).execute("DROP INDEX run_closed; DROP TABLE event; VACUUM")
         var settings = SQLiteStoreSettings()
         settings.pageLimit = 1

@@ -133,6 +133,7 @@ import Vocabulary
         let flow = try await FlowFixture(backEnd, serial)
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
+        // Claim only the scheduled time 60, so that it enters the chain before the backfill.
         let granted = try await flow.claimScheduled("a")
         let regular = try await flow.fixture.store.pendingStarts(of: job.uid).filter {
             $0.cause == .schedule
@@ -169,6 +170,7 @@ import Vocabulary
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
         try await flow.end(flow.claimScheduled("a"), as: .failed)
+        // The second backfill repeats the failed time 60, and is claimed before that of -60.
         let again = BackfillOrder(
             job: job.key,
             scheduledTimes: [StoreFixture.at(60)],
@@ -216,6 +218,8 @@ import Vocabulary
         try await flow.end(flow.claimDue())
         try await flow.end(flow.claimDue(), as: .failed)
         let next = try await flow.claimScheduled("a", minute: 2) + flow.claimDue()
+        // `c` has failed at 60. Its repair is refused while 120 runs, and also afterwards, when
+        // 120 has overtaken it, unless the repair is forced.
         #expect(try await flow.rerun("c").refusal == .chainBusy(StoreFixture.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
@@ -231,6 +235,7 @@ import Vocabulary
     ) async throws {
         let flow = try await FlowFixture(backEnd, serial)
         try await flow.end(flow.claimScheduled("a") + flow.claimDue())
+        // `b` and its one retry fail at 60; then the whole chain runs for 120.
         for _ in 1...2 { try await flow.end(flow.claimDue(), as: .failed) }
         try await flow.end(flow.claimScheduled("a", minute: 2) + flow.claimDue())
         _ = try await drain(flow)
@@ -291,6 +296,7 @@ import Vocabulary
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.claimDue(), as: .failed)
         try await flow.end(flow.claimDue())
+        // `a` has failed at -120 and succeeded at -60, whose chain must finish before the retry.
         let order = FlowOrder.Rerun(UID("uid-a"), StoreFixture.at(-120), .failure, by: "ann")
         _ = try await flow.fixture.other.applyFlowOrder(.rerun(order), posting: [])
         #expect(try await drain(flow) == ["b -60", "c -60", "a -120", "b -120", "c -120"])
@@ -302,6 +308,7 @@ import Vocabulary
         try await flow.backfill("a", [-120, -60])
         try await flow.end(flow.claimDue())
         try await flow.claimDue("b")
+        // `b` is still running for -120, so the start for -60 waits; a manual start must not.
         let start = try await flow.fixture.store.addManualStart(
             StoreFixture.key("a"),
             id: flow.fixture.request(),
@@ -348,6 +355,8 @@ import Vocabulary
 }
 
 /// Guards against a job that runs by a success of another instant than its own.
+///
+/// `lastDue` tells the store, for a scheduled time of `pay`, when `a` was last due.
 @Suite struct `A precondition` {
     /// `pay` has its own schedule, and waits up to 30 seconds for a success of `a`.
     private let pay: [String: Value] = [
@@ -448,6 +457,7 @@ import Vocabulary
         flow.claimContext.lastDue[StoreFixture.at(60)] = [UID("uid-a"): StoreFixture.at(60)]
         try await flow.end(flow.claimScheduled("a"), as: .failed)
         try await flow.claimScheduled("pay")
+        // The 30 seconds pass without a success of `a`, so the next claim gives up on `pay`.
         flow.fixture.advance(to: 100)
         try await flow.claimDue()
         _ = try await flow.rerun("pay")

@@ -12,6 +12,7 @@ import Vocabulary
             Issue.record("a second session was opened")
         } catch StoreError.nodeNameInUse(let view) {
             #expect(view.id == first)
+            // By default, `session()` opens a session of the node "a" with a term of 10 seconds.
             #expect(view.node == StoreFixture.node("a"))
             #expect(view.term == .seconds(10))
             #expect(view.isLive && !view.isGone)
@@ -20,7 +21,7 @@ import Vocabulary
         #expect(try await fixture.session() > first)
     }
 
-    /// Only a store on the same host can detect that.
+    /// Only a store on the same host can detect that a process is gone.
     @Test(arguments: [BackEnd.model, .sqlite])
     func `are replaced at once when their process is gone`(_ backEnd: BackEnd) async throws {
         let fixture = try StoreFixture(backEnd)
@@ -94,7 +95,7 @@ import Vocabulary
         let job = try await fixture.put(policy: StoreFixture.policy(nodeLoss: .retry(limit: 1)))
         let grant = try await fixture.claimRun(session, job)
         try await fixture.store.closeSession(session)
-        try await fixture.store.closeSession(session)
+        try await fixture.store.closeSession(session)  // Closing it again changes nothing.
         let run = try #require(await fixture.store.run(grant.run))
         #expect(run.state == .lost)
         // `claimRun` has moved the clock to second 60.
@@ -118,6 +119,7 @@ import Vocabulary
         let second = try await fixture.claimRun(dead, again)
         #expect(try await fixture.store.takeOver(dead, by: taker, limit: 10).isEmpty)
         try await fixture.expire(dead)
+        // Runs can be taken only now that the session has expired. The first is not retried.
         let taken = try await fixture.store.takeOver(dead, by: taker, limit: 1)
         #expect(taken.map(\.id) == [first.run])
         #expect(taken.map(\.state) == [.lost])
@@ -167,7 +169,7 @@ import Vocabulary
         let first = try await fixture.claimRun(dead, job)
         try await fixture.expire(dead)
         _ = try await fixture.store.takeOver(dead, by: taker, limit: 10)
-        // The second attempt fails: that is the policy for failures, counted by itself.
+        // The second attempt fails and is retried, since failures and node losses count separately.
         let again = try await fixture.session("dead")
         let second = try await fixture.claim(again, fixture.item(job, fixture.dueStarts()[0]))
             .grant()
@@ -177,7 +179,7 @@ import Vocabulary
             .grant()
         #expect(third.key.attempt == 3)
         #expect(third.cause == .retry(of: second.run))
-        // The node dies a second time, which is once more than granted.
+        // The node dies a second time, but the policy allows only one retry after a node loss.
         try await fixture.expire(again)
         _ = try await fixture.store.takeOver(again, by: taker, limit: 10)
         #expect(try await fixture.dueStarts().isEmpty)

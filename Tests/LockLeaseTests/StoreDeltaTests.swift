@@ -35,6 +35,7 @@ extension Changes {
         return (model, batch.records[0], session)
     }
 
+    /// A claim that moves the cursor from second `from` to `to`, with one skip and a run at `to`.
     private func item(_ job: ObjectRecord, from: Int64, to: Int64) -> ClaimItem {
         let skip = SkipRange(
             from: StoreFixture.at(from),

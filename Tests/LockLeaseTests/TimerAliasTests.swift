@@ -11,8 +11,8 @@ import Vocabulary
     ) async throws {
         let timers = try await TimerFixture(backEnd)
         try await timers.change(.set(modified(timers.setting(0)) { $0.requestToken = 0 }), "body")
-        // An old release has keyed the delivery by its body, without a request token. Now it comes
-        // again under its id, with the old key as an alias.
+        // Release 0.3.0 keyed a delivery by its body, and gave it the request token 0. Now it comes
+        // again under its id, with the old key as an alias; 77 and 78 are arbitrary tokens.
         var again = timers.setting(0)
         again.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 77)
         again.keep = .seconds(3_600)
@@ -29,9 +29,10 @@ import Vocabulary
         var other = again
         other.alias = TimerSetting.Alias(TimerKey("body"), requestToken: 78)
         #expect(try await timers.change(.set(other), "other") == .refused)
-        // The end of the period does not let a redelivery start the failed timer.
+        // With `keep` over, the old timer no longer counts, but the failed one is kept as it is.
         again.keep = .zero
         #expect(try await timers.change(.set(again), "id") == .kept)
+        // The old timer has run, and the marked delivery is the failed one.
         #expect(try await timers.counts() == [.done: 1, .failed: 1])
     }
 

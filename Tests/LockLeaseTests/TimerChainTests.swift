@@ -47,7 +47,7 @@ import Vocabulary
         var flow = timers.flow
         flow.claimContext.needsInputs = true
         var times: [Instant] = []
-        // So many that the first ones' steps are no longer kept.
+        // Only 100 steps (a job's state at one scheduled time) are kept, so the first are pruned.
         for second in 0..<110 as Range<Int64> {
             timers.fixture.advance(to: second)
             try await timers.change(.set(timers.setting(0, "body")), "k\(second)")

@@ -51,6 +51,7 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd)
         for second: Int64 in [3, 1, 2] { try await timers.set("k\(second)", at: second) }
         timers.fixture.advance(to: 4)
+        // `k3` is due as well, so the next claim is to be made at once, at 4 s.
         let outcome = try await timers.claim(limit: 2)
         #expect(outcome.grants.keys == ["k1", "k2"] && outcome.next == StoreFixture.at(4))
     }
@@ -65,6 +66,7 @@ import Vocabulary
         let full = try await timers.claim()
         #expect(full.grants.count == 2 && full.obstacle == .pool)
         #expect(try await timers.flow.claimScheduled("b") + timers.flow.claimDue() == [])
+        // The pulse changes when the slot is freed, so that nodes read the pending starts again.
         let pulse = try await timers.fixture.store.pulse().pendingStarts
         try await timers.end([full.grants[0]])
         #expect(try await timers.fixture.store.pulse().pendingStarts != pulse)
@@ -82,6 +84,7 @@ import Vocabulary
         try await timers.fixture.store.post([PoolLimit.write(1, for: .pool)])
         try await timers.set()
         let running = try await timers.claimDue()
+        // This edit takes the job out of the pool, where its running timer still counts.
         try await timers.edit()
         #expect(try await timers.fixture.store.ledger(TimerUsage.key(pool: .pool)) != nil)
         try await timers.end(running)
@@ -193,6 +196,7 @@ import Vocabulary
             order += try await timers.claimDue().map { _ in "t" }.joined()
             order += try await timers.flow.claimDue().map { _ in "b" }.joined()
         }
+        // With a higher priority than the timers, `b` takes every start.
         #expect(order == (priority == 0 ? "btbtbt" : "bbbbbb"))
     }
 
@@ -231,6 +235,7 @@ import Vocabulary
         try await timers.end(first.grants)
         let second = try await timers.claimDue()
         try await timers.end(second)
+        // Both starts of the quota are now used, so the third timer waits although none runs.
         #expect(second.count == 1)
         #expect(try await timers.claimDue().isEmpty)
     }
@@ -281,6 +286,8 @@ import Vocabulary
     {
         let timers = try await TimerFixture(backEnd)
         let keys = (0..<200).map { "k\($0)" }
+        // etcd splits the order for all 200 keys into parts. All but the last key are cancelled
+        // beforehand, so that only the last part changes anything.
         try await timers.change(.cancel, Array(keys.dropLast()))
         let changes = keys.map { TimerChange(.cancel, TimerKey($0)) }
         let order = TimerOrder(

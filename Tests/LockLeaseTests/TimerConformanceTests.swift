@@ -18,6 +18,7 @@ import Vocabulary
         try await timers.change(.cancel)
         #expect(try await timers.change(.set(latest)) == .replaced)
         #expect(try await timers.change(.cancel) == .cancelled)
+        // The store recognizes each request as a repetition, so the timer stays cancelled.
         for setting in earlier + [latest] {
             #expect(try await timers.change(.set(setting)) == .kept)
         }
@@ -41,6 +42,7 @@ import Vocabulary
         #expect(grant.inputs == ["payload": #"{"order":1}"#, "parameters.shop": "north"])
         #expect(try await timers.claimDue().isEmpty)
         #expect(try await timers.end([grant]) == [.recorded(retry: nil)])
+        // A second, different end is refused, and the answer has the recorded state.
         #expect(try await timers.end([grant], as: .lost) == [.stale(.succeeded)])
         let done = try #require(try await timers.fixture.other.timer(of: grant.run))
         #expect(
@@ -145,6 +147,7 @@ import Vocabulary
         try await timers.set()
         try await timers.end(timers.claimDue(), as: .returned)
         try await timers.end(timers.claimDue(), as: .lost)
+        // The returned attempt never began and was claimed again, but the lost one is final.
         #expect(try await timers.timer().state == .failed)
         try await timers.edit(["node_loss": "retry(1)"])
         try await timers.set("other")
@@ -284,6 +287,7 @@ import Vocabulary
         let timers = try await TimerFixture(backEnd, ["retries": 3])
         try await timers.set()
         let running = try await timers.claimDue()
+        // This asks for another round after the running one, which the cancel drops as well.
         try await timers.change(.set(timers.setting(0, "again", replacing: true)))
         #expect(try await timers.change(.cancel) == .started)
         try await timers.end(running, as: .failed)
@@ -309,6 +313,7 @@ import Vocabulary
         for key in keys where try await timers.change(.cancel, key) == .cancelled {
             cancelled.append(key)
         }
+        // Each timer was either claimed by one of the two stores or cancelled, never both.
         #expect(try await ((mine + theirs).keys + cancelled).sorted() == keys.sorted())
     }
 }

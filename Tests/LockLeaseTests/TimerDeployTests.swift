@@ -95,6 +95,7 @@ import Vocabulary
             try await timers.timer().at > StoreFixture.at(1_000),
             "it leaves the head of the queue"
         )
+        // A timer is postponed for at most 300 s at a time. Build 2 then makes the last attempt.
         timers.fixture.advance(to: 1_300)
         for expected in [1, 0] { #expect(try await failAttempt(on: 2) == expected) }
         #expect(try await timers.timer().state == .failed)
@@ -120,18 +121,22 @@ import Vocabulary
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
         timers.fixture.advance(to: 46)
+        // The wait for build 2 is over, but the only attempt is the last, which is kept for it.
         #expect(try await claim(on: 1) == 0)
         #expect(try await timers.timer().failure?.label == "waits for build 2")
         #expect(try await timers.fixture.store.oldestRetriedTimers(of: [timers.uid]).count == 1)
         timers.fixture.advance(to: 55)
+        // A retry needs a timer that has ended, so let this one pass its deadline of 60 s.
         if request == .retry {
             timers.fixture.advance(to: 70)
             #expect(try await claim(on: 1) == 0)
             #expect(try await timers.timer().failure?.label == "expired; waits for build 2")
         }
         if let request { try await timers.change(request) }
+        // After a move or a retry, build 1 may run it; otherwise only build 2 may.
         let build = request == nil ? 2 : 1
         let first = try await timers.claim { $0.builds = workers([build], newest: build) }.grants
+        // A run that is given back uses up no retry, so the same build gets the timer again.
         try await timers.end(first, as: .returned)
         #expect(try await [first.count, claim(on: build)] == [1, 1])
     }
@@ -161,6 +166,7 @@ import Vocabulary
         }
         try await timers.change(.set(modified(timers.setting(0)) { $0.build = 2 }))
         timers.fixture.advance(to: 46)
+        // An unreadable payload is final only on the timer's own build, which is 2.
         #expect(try await failAttempt(on: 1) == (isUnreadable ? .waiting : .failed))
         timers.fixture.advance(to: 50)
         if isUnreadable { #expect(try await failAttempt(on: 2) == .failed) }

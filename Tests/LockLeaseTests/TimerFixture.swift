@@ -101,6 +101,7 @@ struct TimerFixture {
                 run: grant.run,
                 fence: grant.fence,
                 state: state,
+                // The exit code and the reason are the same for every `state`.
                 exit: .code(3),
                 ending: RunEnding(.relaying("why")),
                 retryDelay: delay

@@ -49,6 +49,7 @@ extension [Grant] {
             started += grants
             try await timers.end(grants)
         }
+        // `a8` was due at 1; `a5`, `a1` and `a7` at 2, set in that order; and `a3` at 4.
         #expect(started.inOrder == "a8 a5 a1 a7 a3")
     }
 
@@ -75,6 +76,7 @@ extension [Grant] {
         try await timers.setGrouped("a1 a2 a3 a4 a5 a6")
         let first = try await timers.claimDue(groupLimit: 3)
         try await timers.end([first[0]])
+        // `a2` and `a3` still run, which fills a limit of two.
         #expect(try await timers.claimDue(groupLimit: 2).isEmpty && first.inOrder == "a1 a2 a3")
         try await timers.end([first[1]])
         #expect(try await timers.claimDue(groupLimit: 3).inOrder == "a4 a5")
@@ -111,6 +113,7 @@ extension [Grant] {
         try await timers.setGrouped("a1 a2")
         try await timers.end(timers.claimDue(groupLimit: 1), as: .failed, delay: .seconds(3_600))
         #expect(try await timers.claimDue(groupLimit: 1).isEmpty)
+        // The first claim under the new limit takes the turn from `a1`; `a2` may need a second.
         timers.fixture.advance(to: 60)
         #expect(
             try await (timers.claimDue(groupLimit: 2) + timers.claimDue(groupLimit: 2)).inOrder
@@ -136,6 +139,7 @@ extension [Grant] {
         let waiting = try await store.timers(.page(timers.uid, .waiting, after: nil, limit: 2))
         let group = try await store.timers(.group(timers.id("a"), limit: 2))
         #expect((waiting + group).map(\.id.key.text) == ["a2", "x", "a1", "a2"])
+        // This deletes the job, also called `a`. Its three waiting timers are then pruned.
         _ = try await timers.fixture.delete("a")
         #expect(try await store.pruneTimers { _, _ in nil } == 3)
     }

@@ -46,9 +46,11 @@ import Vocabulary
         let timer = try await timers.timer()
         // Each attempt is told how many earlier ones were postponed, and so used no retry.
         #expect(freeAttempts == [0, 1, 1, 2] && timer.state == .done)
+        // Every attempt reported results, but only the last one's are kept.
         #expect(
             timer.attempts.map(\.results) == [[:], [:], [:], ["end": "=succeeded", "empty": ""]]
         )
+        // `finish` reports a dropped result whenever it is given results.
         #expect(timer.run?.hasIncompleteResults == true)
     }
 

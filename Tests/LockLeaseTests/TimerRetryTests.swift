@@ -21,7 +21,7 @@ import Vocabulary
             ]?.id.key.text
         }
         try await timers.set("first")
-        // With `first`, these make 48 timers.
+        // These 47 are due at 1 s, so `first`, which is due at 0 s, is the oldest of the 48.
         try await timers.change(.set(timers.setting(1)), (1...47).map { "k\($0)" })
         timers.fixture.advance(to: 2)
         let grants = try await timers.claim(limit: 48).grants
@@ -30,6 +30,7 @@ import Vocabulary
         #expect(try await oldest() == "first")
         #expect(try await Array(store.timerFailures(of: timers.uid).retrying.values) == [48])
         _ = try await timers.change(.cancel, "first")
+        // All retries but one succeed. That one then fails again, which exhausts its retries.
         let retries = try await timers.claim(limit: 48).grants
         try await timers.end(Array(retries.dropFirst()))
         #expect(try await oldest() == retries.first?.cause.timer?.text)

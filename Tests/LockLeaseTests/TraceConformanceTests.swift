@@ -55,6 +55,7 @@ import Vocabulary
         // Since the edit, `b` is the first job of a chain, so its claim does not need inputs.
         flow.claimContext.needsInputs = false
         try await flow.end(grants.suffix(1))
+        // A rerun after the edit must still be recorded with the trace that its task is given.
         _ = try await flow.rerun("b", .always)
         let again = try #require(try await flow.claimDue("b").first)
         #expect(try await self.spans(of: [again], flow).map(\.run.trace) == [again.trace])
@@ -64,6 +65,7 @@ import Vocabulary
     func `continues below the last shard, and past a mark`(_ backEnd: BackEnd) async throws {
         let specs: [String: Value] = ["a": ["shards": 2], "b": ["after": "a"], "c": ["after": "b"]]
         let flow = try await chain(backEnd, specs)
+        // This claim only divides the start into shards; the next one starts them.
         try await flow.claimScheduled("a")
         let parts = try await flow.claimDue()
         try await flow.end(parts.reversed())
@@ -71,7 +73,8 @@ import Vocabulary
         try await flow.end(middle, as: .failed)
         _ = try await flow.mark("b")
         let spans = try await spans(of: parts + middle + flow.claimDue(), flow)
-        // `parts[0]` ended last, so it is the parent of `b`. The failed run of `b` is that of `c`.
+        // The parent of `b` is `parts[0]`, which ended last. The parent of `c` is the failed run of
+        // `b`, although it was the mark that let `c` start.
         #expect(spans.map(\.parent) == [nil, nil, parts[0].run, middle[0].run])
         #expect(Set(spans.map(\.run.trace.traceID)).count == 1)
     }
@@ -79,6 +82,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `of a timer links to the request that set the timer`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerFixture(backEnd, ["retries": 1])
+        // The two settings of the timer come from requests that differ in their span ids.
         let links = [1, .max].map { TraceContext(trace: Digest(high: .max, low: 2), span: $0) }
         func set(_ round: Int) async throws {
             var setting = timers.setting(0, "\(round)", replacing: true)

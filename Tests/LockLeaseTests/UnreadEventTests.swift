@@ -14,6 +14,7 @@ import Vocabulary
         try await fixture.finish(session, fixture.claimRun(session, job), as: .failed)
         _ = try await fixture.claimRun(session, job, from: 60, at: 7_200)
         try await fixture.store.addUpRuns()
+        // Two hours have passed and the totals have read all events, but `position` has not moved.
         _ = try await fixture.store.prune(
             fixture.store.retention(sparing: position, at: fixture.clock.now)
         )
@@ -37,6 +38,7 @@ import Vocabulary
             guard isNotifier else { return try await fixture.store.addUpRuns() }
             let head = try await fixture.store.eventHead()
             // This is the notifier's record; "courier" in its key is the notifier's former name.
+            // The store reads only `commit` and `epoch` from it, and has to skip `paces`.
             let record = #"{"commit":\#(head.commit),"epoch":\#(head.epoch),"paces":{"a":[0.5]}}"#
             try await fixture.store.post([.put("local/courier", Array(record.utf8))])
         }

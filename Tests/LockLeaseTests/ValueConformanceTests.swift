@@ -53,6 +53,7 @@ import Vocabulary
     ) async throws {
         var flow = try await FlowFixture(backEnd, ["a": [:], "b": follower(reading: "r1", "r5")])
         flow.claimContext.needsInputs = true
+        // Four results of 900 bytes are kept, and the run reports `r5` as beyond the total limit.
         let long = String(repeating: "x", count: 900)
         let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
         try await flow.end(flow.claimScheduled("a"), results, dropping: ["r5": .total])
@@ -73,6 +74,7 @@ import Vocabulary
         flow.claimContext.needsInputs = true
         try await flow.claimScheduled("a")
         let parts = try await flow.claimDue()
+        // Each value ends with a quotation mark, which the JSON list of all values must escape.
         for index in order { try await flow.end([parts[index]], ["rows": "\(index)\""]) }
         let wanted = ["after.a.rows": "2\"", "after.a.parts.rows": #"["0\"","1\"","2\""]"#]
         #expect(try await flow.claimDue().map(\.inputs) == [wanted])
@@ -120,6 +122,7 @@ import Vocabulary
         flow.claimContext.needsInputs = true
         try await flow.claimScheduled("a")
         let parts = try await flow.claimDue()
+        // Neither `half` nor the loss of `rows` may reach `b` once this failure is repaired.
         try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])
         for index in [0, 2] { try await flow.end([parts[index]], ["rows": "\(index)"]) }
         if isByHand {
@@ -163,6 +166,7 @@ import Vocabulary
         #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
     }
 
+    /// The runs have 1 MB of inputs together; if etcd refuses a batch, smaller ones must follow.
     @Test func `that is large does not stop etcd from taking over 50 lost runs`() async throws {
         let names = (0..<50).map { "job\($0)" }
         let flow = try await FlowFixture(

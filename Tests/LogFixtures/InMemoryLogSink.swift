@@ -54,6 +54,7 @@ package actor InMemoryLogSink: LogSink {
         log.layout.add(newLines)
         let change = log.layout.change
         for chunk in change.writes {
+            // A write with the start of the last chunk replaces that chunk.
             if log.chunks.last?.start == chunk.start { log.chunks.removeLast() }
             log.chunks.append(chunk)
         }
@@ -132,6 +133,7 @@ package actor InMemoryLogSink: LogSink {
         return pruned
     }
 
+    /// The most bytes that any one tenant may keep, and the most that each job may keep.
     private typealias Shares = (tenant: Int64, jobs: [UID: Int64])
 
     private var total: Int64 { logs.values.reduce(0) { $0 + $1.layout.kept } }
@@ -166,6 +168,7 @@ package actor InMemoryLogSink: LogSink {
             guard bytes(of: jobs) > shares.tenant else { return nil }
             return over.first { bytes(of: [$1.job]) == most }.map { ($0.key, bytes(of: jobs)) }
         }
+        // Among tenants of equal size, the log that was closed first is chosen.
         let largest = candidates.filter { $0.bytes == candidates.map(\.bytes).max() }.map(\.run)
         return closed.map(\.key).first(where: largest.contains)
     }

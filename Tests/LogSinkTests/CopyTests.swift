@@ -49,6 +49,7 @@ import Vocabulary
         #expect(page([(4, "a"), (5, "b")], next: 7, end: 7).pieces == nil)
         #expect(page([(9, "a"), (4, "b")], next: 12, end: 12).pieces == nil)
         #expect(page([(-1, "a")], next: 1, end: 1).pieces == nil)
+        // A line has an offset (o), time (t), stream (s) and text (l), which allows no newline.
         let line: Value = ["o": 0, "t": 0, "s": "out", "l": "a\nb"]
         #expect(LogPage(["lines": [line], "next": 4, "end": 4, "complete": false]) == nil)
         // A line ends after `next`, `next` is after `end`, or the offsets are too large.
@@ -94,6 +95,8 @@ import Vocabulary
         let path = folder.path + "/logs.db"
         let sink = try SQLiteLogSink(path: path)
         let runs = (0..<1_200).map { RunID("01RUN\($0)") }
+        // Every third run has no log, which leaves 800. Each log holds its index and a newline,
+        // and those with an even index are closed.
         for (index, run) in runs.enumerated() where !index.isMultiple(of: 3) {
             try await sink.open(run, job: UID("a1"), keep: .of(bytes: 1_000))
             _ = try await sink.append([.out("\(index)")], to: run)

@@ -65,6 +65,8 @@ import Vocabulary
         let copies = try SQLiteLogSink(path: folder.path + "/copies.db", holdsCopies: true)
         try await write(0, hasFailed: hasFailed, to: source)
         let reader = SQLiteLogReader(path: folder.path + "/logs.db")
+        // The log of run 0 is copied three times: whole as run 0, as a part as run 1, and as a
+        // saved log as run 2. Pages and saved logs are encoded and decoded on the way.
         let first = try #require(try await reader.firstPages(of: runs, limit: 99)[runs[0]])
         try await copies.add([#require(WholeLog(first, of: runs[0], job: job, keep: keep))])
 
@@ -84,6 +86,7 @@ import Vocabulary
     {
         let path = folder.path + "/logs.db"
         try await write(0, hasFailed: false, to: SQLiteLogSink(path: path))
+        // This restores the earlier release's schema, which a new sink upgrades below.
         try Connection(path: path).execute(
             """
             DROP INDEX log_of_job; ALTER TABLE log DROP COLUMN has_failed;

@@ -51,6 +51,8 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let sink = try backEnd.make(in: folder)
+        // The output exceeds the 100,000 bytes that are kept, so the middle of the log is dropped.
+        // The back end must keep the same lines as the in-memory sink.
         let model = InMemoryLogSink()
         for log: any LogSink in [sink, model] {
             try await log.open(run, job: job, keep: .of(bytes: 100_000))
@@ -73,7 +75,7 @@ import Vocabulary
         try await sink.open(run, job: job, keep: .of(bytes: 1_000))
         for number in 0..<200 {
             let end = try await sink.append([.out("number \(number)")], to: run)
-            guard number.isMultiple(of: 7) else { continue }
+            guard number.isMultiple(of: 7) else { continue }  // Other lines pile up unread.
             await sink.wait(for: run, beyond: end - 1, timeout: .seconds(3_600))
             let page = try await sink.read(run, from: end - 1, limit: 100)
             #expect(page.lines.map(\.line.string) == ["number \(number)"])
@@ -133,6 +135,7 @@ import Vocabulary
         let page = try await sink.read(run, from: 0, limit: 1)
         #expect(hits.missing == page.missing && !page.missing.isEmpty)
         #expect(hits.end == page.end)
+        // By default a search is case-sensitive, so `error` does not match `ERROR`.
         let exact = try await sink.search(run, for: LogNeedle(Array("error".utf8)), limit: 10)
         #expect(exact.count == 0)
         await #expect(throws: LogError.noSuchLog(RunID("none"))) {

@@ -70,6 +70,7 @@ private struct RandomCaller {
 
     mutating func next(_ clock: TestClock) -> RandomCall {
         let run = runs[number(below: runs.count)]
+        // Of 20 calls, about 3 open, 9 append, 1 closes, 1 prunes and 6 read.
         switch number(below: 20) {
         case 0...2:
             let keep = Retention.of(
@@ -98,6 +99,7 @@ private struct RandomCaller {
         default:
             return .read(
                 run,
+                // The offset may be negative.
                 from: Int64(number(below: 60_000)) - 10,
                 limit: [0, 1, 100, 5_000, 1 << 20][number(below: 5)]
             )

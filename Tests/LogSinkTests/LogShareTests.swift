@@ -18,6 +18,7 @@ extension LogSinkConformance {
             totalBytes: 800,
             now: clock.now
         )
+        // Eight logs of 100 bytes fill the limit exactly: 0 and 1 of `quiet`, the rest of `noisy`.
         for (index, run) in runs.enumerated() {
             policy.tenants[UID("job\(index)")] = index < 2 ? "quiet" : "noisy"
             try await sink.open(run, job: UID("job\(index)"), keep: .of(bytes: 1_000))
@@ -30,6 +31,7 @@ extension LogSinkConformance {
         policy.tenants = [:]
         policy.totalBytes = 500
         #expect(try await sink.prune(policy).overLimit == 3)
+        // The three oldest logs of `noisy` are gone, although those of `quiet` are older.
         #expect(try await sink.present(runs) == [0, 1, 5, 6, 7])
         policy.totalBytes = 200
         #expect(try await sink.prune(policy).overLimit == 3)
@@ -46,6 +48,7 @@ extension LogSinkConformance {
     ) async throws {
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
+        // Each log has a tenant, a job and a line length: 10, 10 and 900 bytes with the newline.
         let logs = [("bank", "tick", 9), ("shop", "tock", 9), ("shop", "chatty", 899)]
         let runs = logs.indices.map { RunID("01RUN\($0)") }
         var policy = LogRetention(

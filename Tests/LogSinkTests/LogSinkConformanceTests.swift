@@ -118,6 +118,7 @@ import Vocabulary
         // The head ends where the gap begins. The tail runs from the gap to the end.
         let kept = page.missing.lowerBound + end - page.missing.upperBound
         #expect(kept <= limit)
+        // Head and tail get up to half of the limit each, and should use most of it.
         #expect(kept > limit * 9 / 10)
         #expect(page.missing.lowerBound > limit * 4 / 10)
         let lines = try await sink.everything(of: run)
@@ -151,6 +152,7 @@ import Vocabulary
             end += lines.reduce(0) { $0 + Int64($1.size) }
             #expect(try await sink.append(lines, to: run) == end)
             let page = try await sink.read(run, from: 0, limit: 1)
+            // The bytes before and after the gap are within the limit, and can all be read.
             #expect(page.missing.lowerBound + end - page.missing.upperBound <= limit)
             let kept = try await sink.everything(of: run).reduce(0) { $0 + Int64($1.line.size) }
             #expect(kept == page.missing.lowerBound + end - page.missing.upperBound)
@@ -163,6 +165,7 @@ import Vocabulary
         try await sink.open(run, job: job, keep: .of(bytes: 100))
         _ = try await sink.append([.out("a")], to: run)
         try await sink.close(run)
+        // Neither closing nor opening it again changes a closed log.
         try await sink.close(run)
         try await sink.open(run, job: job, keep: .of(bytes: 100))
         #expect(try await sink.read(run, from: 0, limit: 10).isComplete)
@@ -236,6 +239,7 @@ import Vocabulary
         policy.runsPerJob = 1
         #expect(try await sink.prune(policy).count == 2)
         #expect(try await sink.present(runs) == [2, 3, 5])
+        // The remaining 300 bytes are too many, so the oldest closed log goes.
         policy.totalBytes = 250
         #expect(try await sink.prune(policy).count == 1)
         #expect(try await sink.present(runs) == [2, 5])

@@ -39,6 +39,8 @@ import Vocabulary
     {
         let folder = try TemporaryFolder()
         let data = hasFile ? folder.path : folder.path + "/missing"
+        // `earlier` is in the local file and `later` on the server. A reader with the data folder
+        // sees both, if the file is there.
         let (earlier, later, job) = (RunID("01RUN1"), RunID("01RUN2"), UID("a1"))
         try await LogStoreURL.local(in: folder.path).sink().open(
             earlier,

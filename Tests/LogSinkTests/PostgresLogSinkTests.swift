@@ -42,6 +42,7 @@ struct PostgresLogSinkTests {
             } else {
                 proxy.loseNextQuestion()
             }
+            // `append` retries by itself, and returns the log's new end instead of throwing.
             #expect(try await sink.append([.out("\(number)")], to: run) > 2)
             #expect(proxy.lossesLeft == 0)
         }
@@ -54,7 +55,7 @@ struct PostgresLogSinkTests {
         var end = try await sink.append([.out("0")], to: run)
         for number in 1...6 {
             let batch = LogBatch([.out("\(number)")])
-            // With the answer goes the connection that would find out.
+            // Lose the write's response, and that of the query that checks whether it was stored.
             proxy.loseAnswers(with: "SELECT 1", times: 2)
             let start = end
             await #expect(throws: LogError.self) {
@@ -102,9 +103,10 @@ struct PostgresLogSinkTests {
     @Test(.tags(.integration))
     func `buffered lines survive a close that the server does not answer`() async throws {
         try await sink.open(run, job: job, keep: .of(bytes: 4_000))
+        // The sink buffers lines only once a log is over its size limit, so exceed that first.
         _ = try await sink.append((0..<600).map { .out("filling \($0)") }, to: run)
         _ = try await sink.append([.out("waiting")], to: run)
-        // With the answer goes the connection that would find out.
+        // Two responses in a row are lost, so the sink's own retry fails too.
         proxy.loseAnswers(with: "SELECT 1", times: 2)
         await #expect(throws: LogError.self) { try await sink.close(run) }
         try await requireEventually { (try? await sink.close(run)) != nil }
@@ -134,7 +136,7 @@ struct PostgresLogSinkTests {
             for (_, line) in page.lines { see(line.string) }
             offset = page.next
             if page.isComplete, offset >= page.end { return }
-            // Far beyond the test's limit: only what is written ends it.
+            // The timeout outlasts the test, so only a write or the close can end the wait.
             await reader.wait(for: run, beyond: offset, timeout: .seconds(3_600))
         }
     }
@@ -186,6 +188,7 @@ struct PostgresLogSinkTests {
             guard page.next > offset else { break }
             offset = page.next
         } while pages < 1_000
+        // The reader made progress and came to an end, without throwing or looping.
         #expect(pages < 1_000 && offset > 0)
     }
 
@@ -195,6 +198,7 @@ struct PostgresLogSinkTests {
         let sink = try PostgresLogSink(url: url, clock: { .epoch })
         let runs = [RunID("gone"), RunID("recorded")]
         for run in runs { try await sink.open(run, job: job, keep: Retention()) }
+        // Pruning enters the open logs into the inventory that `closeAbandonedLogs` searches.
         _ = try await sink.prune(
             LogRetention(age: .seconds(9), runsPerJob: 9, totalBytes: 9, now: .epoch)
         )

@@ -48,6 +48,7 @@ struct PostgresLogUpkeepTests {
 
     @Test func `what an earlier release has written or removed is counted`() async throws {
         #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
+        // Deleting 24 logs leaves 6,960 bytes; reaching 6,000 then takes another 96 logs.
         try execute("DELETE FROM log WHERE id <= 24; COMMIT")
         #expect(try await sink.prune(policy(totalBytes: 6_960)).count == 0)
         #expect(try await sink.prune(policy(totalBytes: 6_000)).overLimit == 96)
@@ -60,6 +61,7 @@ struct PostgresLogUpkeepTests {
         async throws
     {
         #expect(try await sink.prune(policy(totalBytes: 7_200)).count == 0)
+        // Earlier releases do not maintain `log_use`, the bytes per job, so make it incomplete.
         try execute("DELETE FROM log_use WHERE job <> '0'; COMMIT")
         #expect(try await sink.prune(policy(totalBytes: 6_000)).overLimit == 120)
     }
@@ -84,6 +86,7 @@ struct PostgresLogUpkeepTests {
     @Test func `an upgrade does not wait for a backup, and a failure is deleted with its log`()
         async throws
     {
+        // This is the lock that `pg_dump` holds. Adding a log then creates the dropped tables.
         let backup = try execute("LOCK TABLE log, chunk IN ACCESS SHARE MODE")
         var log = WholeLog(LogBatch(), of: RunID("new"), job: UID("job"), keep: Retention())
         log.hasFailed = true

@@ -10,6 +10,7 @@ import Vocabulary
         ("::progress 40 dumping", ProgressLine.progress(percent: 40, text: "dumping")),
         ("::progress 0", .progress(percent: 0, text: "")),
         ("::progress 100 done, at last\r", .progress(percent: 100, text: "done, at last")),
+        // A number with a point is a fraction of 1, and is rounded down to a whole percentage.
         ("::progress 0.40 dumping", .progress(percent: 40, text: "dumping")),
         ("::progress 0.29", .progress(percent: 29, text: "")),
         ("::progress 0.999", .progress(percent: 99, text: "")),
@@ -56,6 +57,8 @@ import Vocabulary
                 .out("::set x=4"), .out("::progress 2 b"), .out("::progress x"),
             ]
         )
+        // A note is not task output, so `z` is not set. Progress comes first, and then the results
+        // in the order in which they were last set.
         #expect(
             reader.read(batch) == [
                 .progress(percent: 2, text: "b"), .result(name: "y", value: "2"),
@@ -81,6 +84,7 @@ import Vocabulary
             "::set Row-Count=4", "::set a=1", "::set a=\(long)", "::set b=\(long)", "::set b=2",
         ]
         _ = reader.read(LogBatch(lines.map { .out($0) }))
+        // `a` ends with a value that is too long, whereas `b` gets a valid one afterwards.
         #expect(reader.dropped == ["Row-Count": .name, "a": .length])
         _ = reader.read(LogBatch((0..<63).map { .out("::set n\($0)=1") }))
         // A run has at most 64 names, and a and b have taken two.

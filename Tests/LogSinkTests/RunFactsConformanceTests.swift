@@ -53,6 +53,8 @@ import Vocabulary
         let facts = Self.facts(40, "dumping", rows: "1200")
         #expect(RunFacts(facts.value) == facts)
         #expect(RunFacts(RunFacts().value) == RunFacts())
+        // Invalid are a list, over 100 percent, a missing text, a number as a result, and one
+        // result more than the limit.
         #expect(RunFacts(.array([])) == nil)
         #expect(RunFacts(["progress": ["percent": 101, "text": ""]]) == nil)
         #expect(RunFacts(["progress": ["percent": 1]]) == nil)

@@ -23,6 +23,7 @@ import Vocabulary
             )
         }
         func expired(at time: Int64) throws -> [String] {
+            // These limits have no effect: each job has one log, with a shorter `keep_age`.
             let policy = LogRetention(
                 age: .seconds(9),
                 runsPerJob: 9,

@@ -30,7 +30,7 @@ import Vocabulary
             }
             offset = page.next
             if page.isComplete, offset >= page.end { return reads }
-            // Far beyond the test's limit: only what is written ends it.
+            // The timeout is longer than the test may take, so only a write can end the wait.
             await reader.wait(for: run, beyond: offset, timeout: .seconds(3_600))
         }
     }
@@ -52,6 +52,8 @@ import Vocabulary
         #expect(try await reader.lastClosed(reach, at: now).isEmpty)
         var keep = Retention.of(bytes: 1_000)
         keep.runs = 7
+        // Each log is written at the given second. At second 100, `expired` is 50 s old and kept
+        // for only 49 s. Like `empty` and `open`, it is never listed.
         let logs = [("a", 39), ("b", 40), ("expired", 50), ("empty", 70), ("open", 80), ("c", 90)]
         for (name, second) in logs {
             keep.age = .seconds(name == "expired" ? 49 : 90)
@@ -153,6 +155,7 @@ import Vocabulary
         await reader.wait(for: run, beyond: 0, timeout: .milliseconds(1))
         async let waiting: Void = reader.wait(for: run, beyond: 0, timeout: .seconds(3_600))
         try await sink.close(run)
+        // This policy keeps nothing, so the log is removed.
         let policy = LogRetention(age: .zero, runsPerJob: 0, totalBytes: 0, now: clock.now)
         #expect(try await sink.prune(policy).count == 1)
         await waiting
@@ -177,6 +180,7 @@ import Vocabulary
             try await reader.read(run, from: 0, limit: 1)
         }
         let sink = try SQLiteLogSink(path: path)
+        // The new length is the five old bytes plus "new" and its newline.
         #expect(try await sink.append([.out("new", at: 9)], to: run) == 9)
         let page = try await reader.read(run, from: 0, limit: 1_000)
         #expect(
@@ -212,6 +216,7 @@ import Vocabulary
         """
 
     @Test func `a file of a newer release is left alone`() async throws {
+        // Version 7 of the tables is unknown to this release.
         try Connection(path: path).execute("PRAGMA user_version = 7; CREATE TABLE t(a)")
         let error = #expect(throws: LogError.self) { try SQLiteLogSink(path: path) }
         #expect(error.map { "\($0)".contains("7") && "\($0)".contains(path) } == true)

@@ -32,6 +32,7 @@ import Vocabulary
         #expect(page.end == expected.reduce(0) { $0 + Int64($1.utf8.count) + 1 })
         // The bytes kept before and after the dropped range fit within the limit.
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 4_000)
+        // The newest line comes last and only once. The first line and the last 40 are also kept.
         let linesBeforeNewest = lines.prefix { $0 != "life 3 line 59" }.count
         #expect(linesBeforeNewest == lines.count - 1)
         #expect(lines.first == "life 0 line 0")
@@ -43,6 +44,7 @@ import Vocabulary
         let limit = 1 << 20
         try await sink.open(run, job: job, keep: .of(bytes: limit))
         let batch = (0..<640).map { LogLine.out(String(repeating: "x", count: 99), at: $0) }
+        // Fill the log well beyond its limit before taking the baseline.
         for _ in 0..<160 { _ = try await sink.append(batch, to: run) }
         let memory = try Self.residentBytes
         let disk = folder.bytes
@@ -96,6 +98,7 @@ import Vocabulary
     private static var residentBytes: Int {
         get throws {
             let text = try String(contentsOfFile: "/proc/self/statm", encoding: .utf8)
+            // The second field is the resident size in pages.
             let pages = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
             return try #require(pages) * 4_096
         }

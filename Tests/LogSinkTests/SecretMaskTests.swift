@@ -18,6 +18,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row is the text, the secrets, and the masked text.
         ("the key is hunter2!\n", ["hunter2"], "the key is ***!\n"),
         ("hunter2hunter2", ["hunter2"], "******"),
         // The longer one, also where the shorter is its beginning, middle or end.
@@ -117,6 +118,7 @@ import Vocabulary
         }
         let mask = SecretMask(secrets)
         var filter = SecretFilter(mask)
+        // Every secret is a run of "a" and a number, so this text nearly matches all of them.
         let text = Array(repeating: UInt8(0x61), count: 200_000)
         #expect((filter.redact(text) + filter.end()).count == 200_000)
         #expect(filter.redact(secrets[79] + [LogLine.newline]) == Array("***\n".utf8))

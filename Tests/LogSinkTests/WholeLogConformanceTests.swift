@@ -11,6 +11,7 @@ import Vocabulary
 
     init() throws { folder = try TemporaryFolder() }
 
+    /// A log with both streams, bytes that are not UTF-8, and no newline after its seventh line.
     private func log(_ name: String, lines: Int, limit: Int = 10_000) -> WholeLog {
         var batch = LogBatch()
         for number in 0..<lines {
@@ -67,7 +68,8 @@ import Vocabulary
         let clock = TestClock()
         let sink = try backEnd.make(in: folder, clock: clock)
         var logs = (1...6).map { log("R\($0)", lines: 1) }
-        // The newest log's limits apply to the job: six logs become five, three, and then none.
+        // The newest log's limits apply to the job. Of six logs, the count limit leaves five, the
+        // total size three, and the age none; `prune` counts those that it has removed.
         logs[5].keep.runs = 5
         logs[5].keep.age = .seconds(60)
         try await sink.add(logs)
@@ -134,6 +136,7 @@ import Vocabulary
     /// A range is encoded as its stream, its time and its bytes in base64.
     @Test(
         arguments: [
+            // These have no bytes, an unknown stream, a time out of range, and invalid base64.
             ["out", 0], ["in", 0, "YQ=="], ["out", .integer(.max), "YQ=="], ["out", 0, "?"],
         ] as [Value]
     )

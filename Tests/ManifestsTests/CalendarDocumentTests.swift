@@ -78,6 +78,7 @@ import Vocabulary
         let error = #expect(throws: FieldErrors.self) {
             try CalendarDocument.decodeSpec(document(5_001))
         }
+        // `include` alone fits, so the error is at the field that exceeds the remaining room.
         #expect(error?.errors.map(\.pointer) == ["#/spec/exclude"])
     }
 

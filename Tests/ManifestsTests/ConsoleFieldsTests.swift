@@ -24,6 +24,7 @@ import Vocabulary
 
     @Test func `is what the tables of the other objects with a form say`() throws {
         let kinds = [ManifestKind.channel, .policy, .template, .pool].map { kind in
+            // `choices` unwraps the named shape, which leaves a mapping or its variants.
             let shape = kind.shape.choices[0]
             let lines = ConsoleField.all(of: shape.mergedFields).map { field in
                 var field = field
@@ -70,8 +71,10 @@ private struct ConsoleField {
         }
     }
 
+    /// The field as one JavaScript property; members that are `nil` are left out.
     var line: String {
         let short: String? = if case .field(let name) = field.shortForm { name } else { nil }
+        // `types` has the variants with this field, and `needing` those that require it.
         let types = types { _ in true }
         let needing = self.types { $0.presence == .required }
         let isChoice = field.shape.choices.allSatisfy { if case .word = $0 { true } else { false } }

@@ -52,6 +52,7 @@ import Vocabulary
                 .map(\.path).filter { !excused.contains(where: $0.hasSuffix) }
             #expect((1...2).contains(paths.count), "\(name) stands in \(paths)")
         }
+        // This makes sure that the loop had names to check.
         #expect(names.contains("catch_up_window"))
     }
 

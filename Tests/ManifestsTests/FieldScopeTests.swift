@@ -13,6 +13,7 @@ import Vocabulary
         ] as [[String: Value]]
     )
     func `is still warned of when the job is read from the store`(field: [String: Value]) throws {
+        // The job is started only by timers, on which these fields have no effect.
         let timed: Value = ["shell": "true", "timers": [:]]
         let job = Job(spec: try JobSpec(checking: timed.with(field), zones: zones))
         let stored = try JobDocument.decodeBody(JobDocument.encodeBody(job)).spec
@@ -54,6 +55,9 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has fields and the code of their warning; "" means that there is none.
+            // A backoff needs a retry limit, and a window needs a policy that catches up.
+            // Standard input and text defaults are not templates.
             (["retries": ["backoff": "5s"]], "ignored-beside"),
             (["retries": ["backoff": "5s", "limit": 1]], ""),
             (["misfire": "skip", "catch_up_window": "1h"], "ignored-beside"),
@@ -76,6 +80,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The value becomes an element of a JSON array. Free text could add elements, and a
+            // number could be spelled `007`, unless a pattern rules that out; "" is no warning.
             (["pattern": ".*"], "text-in-json"), (["pattern": "[1-9]+"], ""),
             (["type": "number"], "number-in-json"),
             (["type": "number", "pattern": "-?(0|[1-9][0-9]*)([.][0-9]+)?"], ""),

@@ -59,6 +59,7 @@ import Vocabulary
         let edit = start.advanced(by: .seconds(4))
         let edited = try schedule(of: daily.edited(with: spec("@every 10m", jitter: 0), at: edit))
         let fires = edited.fires(in: edit..<edit.advanced(by: .seconds(86_400)))
+        // The only fire that is not on a ten-minute mark is the delayed one of the old schedule.
         #expect(fires.filter { $0.unixMilliseconds % 600_000 != 0 } == [waiting])
         // The 144 ten-minute times of a day, and the one that was waiting.
         #expect(fires.count == 145)

@@ -61,6 +61,7 @@ func value(_ json: String) throws -> Value {
             let spec = try JobDocument.decodeSpec(value(text), zones: zones)
             #expect(JSON.bytes(JobDocument.encodeSpec(spec)) == Array(text.utf8))
         }
+        // A job with more fields, and an explicit `null`, must read back as the same spec.
         let all = """
             {"keep": {"log": 5000}, "http": {"url": "https://a.example/x?y", "method": "POST",
             "headers": {"X-A": "b"}, "body": "c", "expect": [200, 204]}, "schedule": null}
@@ -173,6 +174,7 @@ func value(_ json: String) throws -> Value {
         try expectGolden(transcript, named: "faults.txt")
     }
 
+    /// Invalid specs; the golden file `faults.txt` lists the errors expected for each.
     static let faulty = [
         #""make""#, "{}", #"{"shell": "x", "http": {"url": "http://a"}}"#,
         #"{"retires": 3, "command": "x", "Schedule": "@daily", "zzzzz": 1, "shell": "x"}"#,
@@ -304,6 +306,7 @@ extension Job {
         spec.catchUpWindow = pick([.zero, .seconds(86_400)])
         var job = Job(spec: spec)
         var now = Instant(unixMilliseconds: 1_800_000_000_123)
+        // Random edits, pauses and resumptions give the job a history of eras.
         for _ in 0..<Int(random.next() % 12) {
             now = now.advanced(by: .milliseconds(Int64(random.next() % 100_000)))
             switch random.next() % 3 {

@@ -41,6 +41,7 @@ import Vocabulary
         var other = moved
         other.rules.clockChanges.gap = .skip
         let eras = edited.edited(with: other, at: at(95)).eras
+        // Each era has the rules that were in force before the edit that ended it.
         #expect(eras.map(\.rules.jitter) == [.zero, .seconds(60)])
         #expect(eras.map(\.until) == [at(90), at(95)])
     }
@@ -91,6 +92,7 @@ import Vocabulary
     @Test func `a job that is paused twice runs when both pauses have ended`() {
         let first = job.paused(reason: "wrong amounts", at: at(10))
         let both = first.paused(reason: "disk change", until: at(90), at: at(20))
+        // The combined pause begins with the first one, and like it has no end.
         #expect(both.pause?.since == at(10))
         #expect(both.pause?.until == nil)
         #expect(both.eras == first.eras)
@@ -100,6 +102,7 @@ import Vocabulary
         let rest = both.resumed(from: "wrong amounts", at: at(30))
         #expect(rest.pause == Pause(reason: "disk change", since: at(10), until: at(90)))
         #expect(rest.resumed(from: "disk change", at: at(40)) == both.resumed(at: at(40)))
+        // The other pause has expired at 90.
         #expect(both.resumed(from: "wrong amounts", at: at(95)).pause == nil)
     }
 

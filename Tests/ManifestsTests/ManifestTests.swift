@@ -14,6 +14,7 @@ private func check(_ yaml: String) throws -> ManifestCheck {
 }
 
 extension ManifestCheck {
+    /// Each error as `#/INDEX/POINTER: DETAIL`, where `INDEX` is that of its manifest.
     fileprivate var lines: [String] {
         errors.map { "#/\($0.index ?? -1)\($0.pointer.dropFirst()): \($0.detail)" }
     }
@@ -91,6 +92,7 @@ extension ManifestCheck {
                 "calendar/days", "channel/ops", "job/x", "job/y", "pool/there", "template/short",
             ]
         )
+        // `sealed:…` and `hidden` are placeholders for secrets that only a cluster has.
         #expect(found.withHiddenSecrets == ["channel/chat", "job/beat"])
     }
 
@@ -127,6 +129,8 @@ extension ManifestCheck {
             - {kind: channel, name: mail, spec: {type: sendmail}}
             """
         )
+        // `a` is due on Sundays, but its calendar has only Mondays. Neither `p` nor its channel
+        // names a recipient. `c` follows `a` and `b`, each of which begins its own chain.
         #expect(found.errors.map(\.index) == [0, 1, 2])
         let words = [
             "is never due", "there is no recipient", "depends on chains with different first jobs",
@@ -164,6 +168,7 @@ extension ManifestCheck {
               escalate: [{channel: call}, {to: boss}]
             """
         )
+        // The two uses of the secret `db` give one reference, and a file is not an object.
         let ofJob = ManifestKind.job.references(in: specs[0])
         #expect(
             ofJob == [

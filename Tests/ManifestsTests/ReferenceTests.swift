@@ -54,6 +54,7 @@ import Vocabulary
     /// Some fields depend on others, so each example is tried in many valid specs until one passes.
     @Test(.tags(.randomized), arguments: Manifest.Subject.allCases)
     func `has an example of each field that is valid in its place`(subject: Manifest.Subject) {
+        // `taken` has the paths whose example has passed, and `refusals` the errors of the others.
         var taken: Set<String> = []
         var refusals: [String: String] = [:]
         let count = subject == .object(.job) ? 9_000 : 600
@@ -78,14 +79,17 @@ extension Shape {
     /// For each field that `value` has at any depth: `value` with that field's example instead.
     fileprivate func examples(in value: Value) -> [(path: String, value: Value)] {
         let entry = Shape.oneOf(entries)
+        // Of a list, only the first item is varied.
         if let items = value.array, let first = items.first {
             return entry.examples(in: first).map { ($0, .array([$1] + items.dropFirst())) }
         }
         let fields = fields
         return (value.object ?? [:]).flatMap { name, member in
+            // A member that is no field is an entry of a map, and appears as `*` in the path.
             let field = fields.first { $0.name == name }
             var found = (field?.shape ?? entry).examples(in: member)
             if let example = field?.example { found.append(("", example)) }
+            // Prefix each path with this member, and put the varied member back into `value`.
             return found.map { ("/\(field?.name ?? "*")\($0)", value.with([name: $1])) }
         }
     }

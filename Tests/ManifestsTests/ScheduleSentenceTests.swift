@@ -41,6 +41,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         for (sentence, meaning) in wishes {
             guard let cron = ifValid({ try ScheduleSentence.cron(of: sentence) }) else { continue }
             read += 1
+            // An ambiguous request has several meanings, and firing like any of them is right.
             let readings = meaning.split(separator: " OR ").map { text in
                 ifValid { try fires(of: String(text)) }
             }
@@ -56,6 +57,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         ("daily", { _ in true }), ("weekdays", { $0 % 7 < 5 }), ("on weekends", { $0 % 7 >= 5 }),
         ("monday", { $0 % 7 == 0 }), ("on tue and thu", { [1, 3].contains($0 % 7) }),
         ("fri to mon", { !(1...3).contains($0 % 7) }),
+        // Day 0 is the 4th, so 1 is the 5th, 11 the 15th, 16 the 20th, and 27 the 31st.
         ("on the 5th and 20th", { [1, 16].contains($0) }),
         ("the last day of the month", { $0 == 27 }), ("on the third friday", { $0 == 11 }),
         ("daily except sunday", { $0 % 7 != 6 }), ("daily in june", { _ in false }),
@@ -74,6 +76,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         var read = 0
         for _ in 0..<500 {
             var clauses: [String] = []
+            // The expected times of the first 28 days, in minutes after `start`.
             var expected: Set<Int> = []
             for _ in 0..<Int.random(in: 1...3, using: &chance) {
                 let day = Self.days.shuffled(using: &chance)[0]
@@ -189,6 +192,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         ("*/90 * * * *", "step-exceeds-field"),
         ("@every 7d", "ignores-wall-clock counts-from-epoch"),
         ("@daily | * 2 * * *", "every-minute"),
+        // These are usually intended, and get no note.
         ("* * * * *", ""), ("* 9-17 * * 1-5", ""), ("*/10 * * * * *", ""), ("@every 5m", ""),
         ("@weekly", ""),
     ])

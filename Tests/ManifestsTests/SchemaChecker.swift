@@ -46,6 +46,7 @@ final class SchemaChecker {
         }
         switch keyword {
         case "$ref":
+            // Follow a pointer such as `#/definitions/job`; a missing target accepts nothing.
             let steps = (argument.string ?? "").split(separator: "/").dropFirst()
             return faults(of: value, steps.reduce(root) { $0[String($1)] ?? false }, at: path)
         case "allOf": return argument.array?.flatMap { faults(of: value, $0, at: path) }

@@ -27,6 +27,7 @@ import Vocabulary
         var refusedByBoth = 0
         for (seed, spec) in SpecGenerator.values(of: subject.spec, count: count) {
             let manifest: Value = ["kind": .string(subject.kindName), "name": "a", "spec": spec]
+            // Parse it again as a master would, which reads a number in a text field as text.
             let sent = try JSON.parse(JSON.bytes(manifest), texts: .ofManifests)
             let faults = strict.faults(of: manifest)
             if (try? subject.check(sent["spec"] ?? [:])) != nil {
@@ -53,6 +54,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Numbers and booleans as text, nulls for absent fields, a message with a query, the
+        // fields of a response, and both forms of a list.
         "{name: 2024, spec: {shell: true, pool: 2.0, labels: [1]}}",
         "{name: a, spec: {shell: {command: x, environment: {A: 1, B: 2.5, C: false}}}}",
         "{kind: null, name: a, spec: {shell: x, http: null, overlap: null, store_loss: null}}",
@@ -92,6 +95,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The faults are written as above; the pointer of the whole document is empty.
         ("{kind: jbo, name: a, spec: {}}", "/kind enum"),
         ("{spec: {shell: x}}", " required"),
         ("{kind: pool, name: a, spec: {limit: 1}, pause: {}}", "/pause unknown"),
@@ -114,6 +118,7 @@ import Vocabulary
         #expect(checker.faults(of: try read(patch)) == [])
         #expect(checker.faults(of: ["http": ["method": "FETCH"]]) == ["/http/method enum"])
         let overlap = try #require(schema["properties"]?["overlap"])
+        // Generated clients would copy a `default` into their patches, so only the text has it.
         #expect(overlap["default"] == nil)
         #expect(overlap.text("description").hasSuffix("Default: `forbid`."))
     }

@@ -32,7 +32,7 @@ struct SpecGenerator {
         ["zzz": 1],
     ]
 
-    /// `mistakes`: Of a hundred values, about how many are drawn from all there are.
+    /// `mistakes` is the percentage of values that are drawn regardless of their shape.
     init(seed: UInt64, mistakes: Int) {
         chance = SeededGenerator(seed: seed)
         self.mistakes = mistakes
@@ -42,7 +42,7 @@ struct SpecGenerator {
         if happens(mistakes) {
             return happens(60) ? .string(pick(Self.texts)) : pick(Self.others)
         }
-        // An example would keep the fields inside from being drawn.
+        // Use the example rarely for a shape with fields, since those would then not be generated.
         let likelihood = shape.hasFields ? 20 : mistakes == 0 ? 80 : 50
         if let example, happens(likelihood) { return example }
         return fitting(shape, example: example)

@@ -30,6 +30,7 @@ import Vocabulary
     @Test func `do not apply in the spec of a Pod`() throws {
         let text = "spec: {pod: {labels: {a: 1}, spec: {name: 1}}}"
         let pod = try YAML.parse(Array(text.utf8), texts: .ofManifests).first?["spec"]?["pod"]
+        // Rota's own `labels` become text; the Kubernetes `spec` keeps its number.
         #expect(pod == ["labels": ["a": "1"], "spec": ["name": 1]])
     }
 

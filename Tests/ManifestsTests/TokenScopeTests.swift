@@ -51,6 +51,7 @@ import Vocabulary
         let bodies = [
             "", #"{"role":"editor","tenant":"shop"}"#, #"{"name":"ci","role":"editor"}"#,
             #"{"name":"ci","role":"king","tenant":"shop"}"#,
+            // If `limited` is present, the role is read only from there.
             #"{"limited":null,"name":"ci","role":"editor","tenant":"shop"}"#,
         ]
         for body in bodies { #expect(try read(body) == nil) }

@@ -107,6 +107,7 @@ struct `Every route` {
             guard !belongsToOneApp,
                 try await cluster.send(method, path, example, token: "none").status == 401
             else { continue }
+            // Send a precondition, so that a change is not refused for lack of one.
             let headers = pattern.contains("{name}") ? ["If-Match": "*"] : [:]
             let status = try await cluster.send(
                 method,
@@ -116,6 +117,7 @@ struct `Every route` {
                 token: token
             )
             .status
+            // The golden file lists the exceptions: the routes that let this token in.
             if ![401, 403].contains(status) { admitted.append("\(status) \(method) \(pattern)") }
         }
         try expectGolden(admitted.joined(separator: "\n") + "\n", named: "app-changes.txt")
@@ -138,8 +140,10 @@ struct `Every route` {
         }
         #expect(admitted == ["200 GET /v1/cluster/backup"])
         #expect(
+            // The token cannot be exchanged for a session either.
             try await cluster.send("POST", "/v1/sessions", ["token": .string(token)]).status == 403
         )
+        // A backup token must be for all tenants, and for no app.
         for wrong: Value in [
             ["name": "a", "role": "backup"], wanted.with(["tenant": "shop"]),
             wanted.with(["app": "shop"]),
@@ -203,6 +207,7 @@ struct `Every route` {
         let stranger = try await cluster.token(tenant: "other", role: .admin)
         let appAdmin: Value = ["name": "app", "role": "admin", "app": "hid"]
         let appToken = try await cluster.ask("POST", "/v1/tokens", appAdmin).document.text("token")
+        // What fills the placeholder after each noun of a path; all others get "hidden".
         let ids = [
             "runs": "\(run)", "triggers": "\(start)", "tokens": hiddenToken.text("id"),
             "tenants": "default",
@@ -280,6 +285,7 @@ struct `Every route` {
                 ($0.text("name"), $0["schema"] ?? [:])
             }
             for (name, schema) in parameters + fields.map({ ($0, $1) }) {
+                // Every parameter and body field must have a schema that is not empty.
                 #expect(schema != [:], "\(name) of \(route.pattern)")
             }
         }

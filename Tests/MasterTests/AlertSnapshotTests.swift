@@ -44,6 +44,7 @@ extension TestCLI {
             try await parts.operations.messages.incident(about: run, caller)
         ])
         machine.rules = try await parts.operations.messages.messageRules(caller)
+        // The inner closure gives the offset of a time zone, which is always 0 here.
         var alerts = minutes.flatMap {
             machine.takeMessages(at: parts.clock.now.advanced(by: .seconds(60 * $0)), silences: [])
             {
@@ -173,6 +174,8 @@ extension TestCLI {
             await cli.done("channel add ops --type sendmail --yes")
             #expect(try await cli.get("policies/ops")["spec"] == offer)
             #expect(offer?["to"] == "{{owner}}")
+            // Each command advises adding a policy, though not for `ops`, which now has one. The
+            // last advice is then run as a command.
             var advice = ""
             for verb in ["list", "add chat --type slack --url https://chat.example/1", "show chat"]
             {

@@ -52,6 +52,7 @@ struct `A problem that a master reports` {
         #expect(status?["open_runs"] == 1_005)
         let found = try await items(cluster)
         #expect(found.keys.sorted() == ["nightly"])
+        // `TestRuns` gives every failed run the exit code 9.
         #expect(found["nightly"]?["what"]?.string?.hasPrefix("failed, exit 9 at ") == true)
         try await runs.finish(try await runs.start(nightly), as: .succeeded)
         #expect(try await items(cluster).isEmpty)
@@ -82,6 +83,7 @@ struct `A problem that a master reports` {
         #expect(try await items(cluster).keys.sorted() == ["lonely"])
         let lonely = try #require(try await items(cluster)["lonely"])
         #expect(lonely.text("hint") == "rota why lonely --at " + lonely.text("instant"))
+        // A manual start makes `by-hand` due as well.
         #expect(try await cluster.ask("POST", "/v1/jobs/by-hand/runs").status == 201)
         #expect(try await items(cluster).keys.sorted() == ["by-hand", "lonely"])
         await node.gossip.leave()

@@ -32,6 +32,7 @@ import Vocabulary
         let members = [
             node("a"), node("b", .failed, release: "0.2.0"), node("c", .left, release: "0.2.0"),
         ]
+        // A member that is down counts only if the feature makes stored data unreadable to it.
         #expect(members.lacking(.storedSecrets).map(\.name.text) == ["b", "c"])
         #expect(members.lacking(.applySets).isEmpty)
     }
@@ -43,7 +44,7 @@ import Vocabulary
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))
-            cli.state.withLock { $0.input = Array("a".utf8) }
+            cli.state.withLock { $0.input = Array("a".utf8) }  // This is the secret's value.
             await cli.done("secret set db")
             #expect(await troubles(of: old).contains("cannot-read-list"))
             #expect(await !troubles(of: node("a")).contains("cannot-read-list"))
@@ -108,6 +109,7 @@ import Vocabulary
         // A clock may be off by 250 ms, and a job list may lag by 10 revisions.
         #expect(judge(250, lag: 10) == [])
         #expect(judge(-251, lag: 11) == ["WARN replica", "WARN clock"])
+        // A lag of `nil` means that the list has diverged. A clock that is this far off fails.
         #expect(judge(1_001, lag: nil) == ["WARN replica", "FAIL clock"])
     }
 

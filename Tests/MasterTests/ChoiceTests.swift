@@ -49,6 +49,8 @@ import Vocabulary
                 try await cli.cluster.makeJob(name, ["shell": "true", "schedule": "@daily"])
                 runs[name] = try await cli.makeRuns(1, of: name, ending: nil)[0]
             }
+            // A word that is a job's full name means that job; otherwise `job/` states the kind.
+            // Without `--yes`, `kill` only asks, and its question names the run that it has found.
             for (word, job) in [
                 ("job/42", "42"), ("run/db", "run/db"), ("start/db", "start/db"),
                 ("job/db", "job/db"),
@@ -95,6 +97,7 @@ import Vocabulary
         try await TestCLI.with { cli in
             try await cli.cluster.makeJob("etl/z")
             try await cli.cluster.makeJob("etl/a", ["shell": "true", "after": "etl/z"])
+            // Removing `after` from `etl/a` must not keep the edit of `etl/z` from applying.
             await cli.done("job set 'etl/*' after= owner=ada")
             let changed = await cli.done("job list --filter owner:ada -o name")
             #expect(changed.output == "job/etl/a\njob/etl/z\n")
@@ -108,6 +111,7 @@ import Vocabulary
                 ["shell": "true", "parameters": ["x": ["default": "1"]]]
             )
             try await cli.cluster.makeJob("b")
+            // Only `a` has the parameter `x`, so `b` is refused after `a` has been started.
             let outcome = await cli.rota("job run a b -p x=2 --wait")
             #expect(outcome.code == .failed && outcome.output.contains("job/a will run"))
             #expect(await waitingJobs("--since 1h", cli) == ["a"])

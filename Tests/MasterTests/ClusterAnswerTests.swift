@@ -50,11 +50,12 @@ import Vocabulary
         try await cluster.end()
     }
 
-    /// In these fields `null` is an error, whereas in most others it counts as an omitted field.
+    /// In the rows with `null`, it is an error, whereas in most fields it counts as omitted.
     @Test(
         arguments: [
             ("/v1/cluster/keys", ["forget": .null], "#/forget"),
             ("/v1/cluster/restores:check", ["objects": .null], "#/objects"),
+            // An invitation lasts at most 24 hours, and `guest` is not a role that it can have.
             ("/v1/cluster/invitations", ["ttl": "25h"], "#/ttl"),
             ("/v1/cluster/invitations", ["role": "guest"], "#/role"),
             ("/v1/cluster/invitations", ["role": .null], "#/role"),

@@ -67,7 +67,7 @@ struct `Members in a master's report` {
             cluster.master.context.gossip.members.first { $0.name.text == "n1" }
         )
         unheard.position = .start
-        unheard.isKnownIndirectly = true  // Such a member is not reported as lagging.
+        unheard.isKnownIndirectly = true  // Known only from others, so not reported as lagging.
         #expect(snapshot.incidents(of: unheard).isEmpty)
         let findings = FleetChecks.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not reported its job list revision yet")))
@@ -102,6 +102,7 @@ struct `Members in a master's report` {
             let body: Value = forget.isEmpty ? [:] : ["forget": .array(forget)]
             return try await cluster.ask("POST", "/v1/cluster/keys", body)
         }
+        // The cluster begins with key 1, so this adds key 2.
         #expect(try await add([]).status == 201)
         #expect(try await recipients() == ["m1", "n1"])
 

@@ -8,6 +8,7 @@ import Vocabulary
     @Test func `its files are all built in, as they are in their folder`() throws {
         let folder = URL(filePath: #filePath).appending(path: "../../../console").standardized
         let paths = try FileManager.default.subpathsOfDirectory(atPath: folder.path).filter {
+            // Files at the top of the folder and the console's own tests are not served.
             $0.contains("/") && !$0.hasPrefix("test/")
         }
         for path in paths {
@@ -33,10 +34,12 @@ import Vocabulary
         let cluster = try await MasterCluster()
         #expect(try await Browser(cluster).send("GET", "/").header("location") == "/sign-in")
         let browser = try await Browser(cluster, as: ["name": "ada", "role": "reader"])
+        // Unescaped, this prefix would name another host and close the HTML attribute.
         browser.headers["X-Forwarded-Prefix"] = "//ops\"><"
         let page = try await browser.send("GET", "/")
         #expect(page.text.contains("src=\"/ops%22%3E%3C/console/"))
         #expect(page.header("content-security-policy")?.contains("require-trusted-types") == true)
+        // A script may be cached forever only under the path of the current version.
         for (version, isKept) in [(ConsoleFiles.current.version, true), ("another", false)] {
             let file = try await browser.send("GET", "/console/\(version)/views/main.js")
             #expect(file.header("cache-control")?.contains("immutable") == isKept)
@@ -57,6 +60,7 @@ import Vocabulary
                 "starts"
             ) == [2, 2, 2, 1]
         )
+        // The job list also describes each schedule in words, in the requested language.
         for (language, words) in ["en": "at 00:15 on Monday to Friday", "zh": "周一至周五 00:15"] {
             let jobs = try await cluster.ask("GET", "/v1/jobs?language=\(language)").document
             let statusOfB = jobs.column("status")[1]

@@ -33,6 +33,7 @@ private struct TypeScript {
     private(set) var declarations: [String: String] = [:]
 
     mutating func add<Content: Payload>(_ payload: Content.Type) {
+        // Only the effect is needed: `type(of:)` declares every named shape that it meets.
         _ = type(of: payload.format.shape)
     }
 

@@ -46,6 +46,7 @@ struct `Credentials in edits` {
         ]
         let answer = try await cluster.send("POST", "/compat/dkron/v1/jobs", foreign)
         #expect(answer.status == 400 && answer.text.contains("{{secret.NAME}}"))
+        // No job was created. A secret reference, or a literal in another header, is accepted.
         #expect(try await cluster.names() == [])
         try await cluster.makeJob("b", request("Authorization", "Token {{secret.KEY}}"))
         try await cluster.makeJob("c", request("X-Source", "rota"))
@@ -65,6 +66,7 @@ struct `Credentials in edits` {
         _ = try await cluster.store.commit([edit], id: RequestID("a"), author: "li")
         #expect(try await apply("job", spec.with(["owner": "ada"]), in: cluster).status == 200)
         #expect(try await cluster.send("POST", "/v1/jobs/a:pause").status == 200)
+        // The stored header survives edits and pauses, but a new literal value is refused.
         let changed = request("Authorization", "Bearer hunter3")
         #expect(try await apply("job", changed, in: cluster).status == 422)
         try await cluster.end()
@@ -79,6 +81,7 @@ struct `Credentials in edits` {
             ]
             return try await apply("channel", spec, in: cluster).status
         }
+        // Only `Authorization` must use `{{secret}}`: a channel has no second secret for a proxy.
         let both: Value = [
             "Authorization": "Bearer {{secret}}", "Proxy-Authorization": "Basic eDp5",
         ]

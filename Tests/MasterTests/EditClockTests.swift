@@ -20,6 +20,7 @@ import Vocabulary
     @Test func `follows the majority of clocks, even if this master's clock differs`() {
         // The correction is the median of all offsets, including this master's own offset of 0.
         #expect(correction([]) == 0)
+        // Of four offsets, the median is the mean of the middle two, -8,000 and -7,990.
         #expect(correction([-8_000, -8_010, -7_990]) == -7_995)
         #expect(correction([3_600_000, 3_600_000]) == 3_600_000)
         #expect(correction([3_599_650, 3_600_350]) == 3_599_650)

@@ -150,6 +150,7 @@ struct `Edits through a master` {
         func body(_ value: String) -> String {
             #"{"name":"a","spec":{"shell":{"command":"x","environment":{"A":\#(value)}}}}"#
         }
+        // A text field refuses these numbers, and the error must quote them as they were written.
         for value in ["12e4", "2.0", "1.50"] {
             let refused = try await cluster.ask("POST", "/v1/jobs", text: body(value))
             #expect(refused.status == 422)

@@ -46,6 +46,7 @@ import Vocabulary
         let written = try Content(checking: example).value
         for field in type.table.descriptions {
             let given = example[field.name]
+            // Encoding omits a field with its default value; an empty default is not described.
             let isDefault = given == field.defaultValue || [[], [:], ""].contains(given)
             #expect(written[field.name] == given || isDefault, "\(type): \(field.name)")
         }
@@ -87,6 +88,7 @@ extension Shape {
     @Test func `that the description shows as an example is taken`() async throws {
         let cluster = try await MasterCluster()
         let paths = try await cluster.ask("GET", "/v1/openapi.json").document["paths"]
+        // The first example creates the job `report`, which the second one pauses.
         for pattern in ["/v1/jobs", "/v1/jobs/{name}:pause", "/v1/apply", "/v1/tokens"] {
             let body = paths?[pattern]?["post"]?["requestBody"]?["content"]?["application/json"]
             let path = pattern.replacing("{name}", with: "report")

@@ -153,6 +153,7 @@ import Vocabulary
                 if list.contains(/\d+[smhd] ago|in \d+[smhd]/) { timed.insert(noun) }
                 for verb in ["list", "show \(try await first(noun, cli))"] {
                     let text = await cli.done("\(noun) \(verb) --iso --zone Asia/Shanghai").output
+                    // Every date must be part of a full time with the offset of Shanghai.
                     let all = text.matches(of: /\d{4}-\d\d-\d\d/).count
                     let asked = text.matches(of: /\d{4}-\d\d-\d\dT[\d:.]+\+08:00/).count
                     #expect(all == asked && !text.contains(" ago"), "\(text)")
@@ -167,6 +168,7 @@ import Vocabulary
             var count = 0
             for command in table.commands {
                 for option in command.options where option.source == TimeOption.source {
+                    // Add what else each command needs in order to get to parsing the time.
                     var start = try await line(command, cli)
                     if command.path == ["job", "add"] { start += " once --shell true" }
                     if command.path == ["timer", "set"], option.name != "at" {
@@ -196,6 +198,7 @@ import Vocabulary
             let newest = try await cli.makeRuns(1, of: "hello", ending: nil)[0]
             for command in commands {
                 let line = try await line(command, cli)
+                // `-v` prints the requests, one of which must name the newest run of `hello`.
                 let requests = await cli.rota(line + " -v").errors
                 #expect(
                     requests.contains("/\(newest)") || requests.contains("run=\(newest)"),
@@ -205,6 +208,7 @@ import Vocabulary
         }
     }
 
+    /// A word with the source `.anything` is not completed, so it must not name an existing object.
     @Test func `is completed wherever a word names one`() {
         // The keys of timers are an application's, and come by the million.
         let freeTexts = ["TEXT", "URL", "DATE", "VERSION", "WORD", "KEY", "NEW"]

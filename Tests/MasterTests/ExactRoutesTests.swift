@@ -59,6 +59,7 @@ struct `The API` {
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment
             }.joined(separator: "/")
             let status = try await cluster.ask(method, "/\(path)?nonsense=1", headers: any).status
+            // The status is 400 exactly for the routes that are not listed above.
             #expect((status == 400) != ignoresUnknownParameters, "\(route): \(status)")
         }
         try await cluster.end()
@@ -80,6 +81,7 @@ struct `The API` {
         }
         let items: Value = ["items": [["name": "a", "spec": ["shell": "false"]]]]
         #expect(try await cluster.ask("POST", "/v1/apply", items, headers: other).status == 412)
+        // `If-Match: *` requires that the job exists.
         #expect(try await cluster.ask("PUT", "/v1/jobs/gone", spec, headers: any).status == 412)
         #expect(try await cluster.store.pulse() == before)
         let known = ["If-None-Match": "\"1\""]
@@ -98,6 +100,7 @@ struct `The API` {
         func days(_ day: String) -> Value { ["spec": ["exclude": [.string(day)]]] }
         let new = ["If-None-Match": "*"]
         #expect(try await cluster.ask("PUT", path, days("2026-12-24"), headers: new).status == 201)
+        // Replacing a calendar requires `If-Match`; the PATCH then makes version 1 outdated.
         #expect(try await cluster.ask("PUT", path, days("2026-12-25")).status == 428)
         let first = ["If-Match": "\"1\""]
         #expect(
@@ -156,6 +159,7 @@ struct `The API` {
         #expect(try await cluster.names("/v1/jobs?tenant=*") == ["a", "b", "a", "b"])
         #expect(tenants(try await cluster.watch("/v1/jobs?watch=1")) == ["default", "default"])
         #expect(Set(tenants(try await cluster.watch("/v1/jobs?watch=true&tenant=*"))).count == 2)
+        // Unlike a watch of jobs, the stream of events covers all tenants by default.
         #expect(Set(tenants(try await cluster.watch("/v1/events"))).count == 2)
         var (cursor, seen): (String?, [Value]) = ("", [])
         while let text = cursor {
@@ -175,6 +179,7 @@ struct `The API` {
         let cluster = try await MasterCluster()
         let old = try await cluster.makeJob("a")
         #expect(try await cluster.ask("POST", "/v1/jobs/a/runs").status == 201)
+        // Acting as a node, claim the start and let its run fail, so that it could be retried.
         let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
         let session = try await cluster.store.openSession(node, term: .seconds(60))
         let start = try #require(try await cluster.store.dueStarts(perJob: 1).first)

@@ -75,6 +75,7 @@ final class FakeProvider: Sendable {
     ) async throws -> HTTPClientResponse {
         let location = try #require(try await browser.send("GET", path).header("location"))
         let query = URLComponents(string: location)?.queryItems ?? []
+        // The token expires in 2096, at a time with a fraction, as RFC 7519 allows.
         let standard: Value = [
             "iss": .string(issuer), "aud": "rota", "exp": .number(4e9 + 0.5), "sub": "7",
             "nonce": .of(query.first { $0.name == "nonce" }?.value),
@@ -100,6 +101,7 @@ final class FakeProvider: Sendable {
         let isBasic = request.header("authorization") == basic
         let isPosted = form.contains("client_id=rota") && form.contains("client_secret=\(secret)")
         let method = isPosted ? "client_secret_post" : "client_secret_basic"
+        // In OpenID Connect, a provider that lists no method offers `client_secret_basic`.
         let offered =
             answers.authentication.isEmpty ? ["client_secret_basic"] : answers.authentication
         // The client must authenticate in exactly one way, and in one that is offered.

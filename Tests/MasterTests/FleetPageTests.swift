@@ -25,6 +25,7 @@ struct `Pages of members and starts` {
         for path in ["/v1/triggers", "/v1/triggers?job=a"] {
             let page = try await cluster.ask("GET", path).document
             #expect(page.items("items").count == 2)
+            // A list of starts has no cursor, so only `more` shows that it was cut short.
             #expect(page["more"] == true && page["next"] == .null)
         }
         try await cluster.end()

@@ -15,11 +15,14 @@ import Vocabulary
             let answer = try await cluster.ask("POST", "/v1/apply", ["items": [job]]).document
             return answer["errors"]?.array?.first?.text("detail") ?? ""
         }
+        // This makes the chain a → b → c, and the unrelated job x.
         for (name, after) in [("a", Value.null), ("x", .null), ("b", "a"), ("c", "b")] {
             #expect(try await refusal(name, ["after": after]) == "")
         }
+        // Each row is an invalid spec for b, and a part of the error that it causes.
         let wrong: [(Value, String)] = [
             (["after": "c"], "b after c after b"),
+            // The jobs before b must lead back to the same first job, but a and x are two.
             (["after": ["a", "x"]], "b after a, but b after x"),
             (["after": "z"], "which would not exist"),
             (["pool": "db"], "no such pool"), (["shards": 0], "1 to 10000"),
@@ -56,6 +59,7 @@ import Vocabulary
                 }
             }
         }
+        // The graph has `a` and its five followers.
         #expect(try await cluster.ask("GET", "/v1/jobs/a/graph").document.column("name").count == 6)
         try await cluster.end()
     }

@@ -79,6 +79,7 @@ import Vocabulary
             for tenant in ["default", "shop"] {
                 try await cli.save("pool", "db", ["limit": 1], in: tenant)
             }
+            // Only the first claim wins the single place; the other three jobs wait.
             var holder: [Grant] = []
             for (name, priority) in [("holder", 0), ("old", 0), ("new", 0), ("urgent", 5)] {
                 try await cli.save(
@@ -89,10 +90,12 @@ import Vocabulary
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/\(name)/runs")
                 holder += try await node.claimDue()
             }
+            // A run outside the pool is never listed, and another tenant's pool `db` stays empty.
             _ = try await node.start(cli.cluster.makeJob("outside"))
             #expect(
                 try await cli.get("pools/db/use?tenant=shop") == ["running": [], "waiting": []]
             )
+            // A higher priority goes first, and then the start that has waited longer.
             var line: [Value] = ["holder", "urgent", "old", "new"]
             while !line.isEmpty {
                 let use = try await cli.get("pools/db/use")

@@ -19,7 +19,7 @@ struct ForeignClient {
         base = "http://127.0.0.1:\(cluster.master.port)/compat/\(name.rawValue)/\(key)"
     }
 
-    /// `line`: A method and a path.
+    /// Sends a request; `line` is a method and a path below the endpoint, such as `GET /jobs`.
     @discardableResult
     func send(
         _ line: String,

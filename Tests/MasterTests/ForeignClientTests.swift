@@ -6,7 +6,8 @@ import Vocabulary
 
 /// `leftOut` is the header `Rota-Left-Out`, which lists the ignored fields and parameters.
 ///
-/// It has `tags` for a job without any, which Dkron would run on every node, and Rota runs on one.
+/// It lists `tags` if a job has none, because Dkron would run such a job on every node, while Rota
+/// runs it on one.
 @Suite struct `A client of Dkron` {
     private func job(_ name: String, _ more: [String: Value] = [:]) -> Value {
         let plain: Value = [
@@ -25,6 +26,8 @@ import Vocabulary
         )
         #expect(taken.leftOut == "executor_config.odd%0D%0A, odd, tags, x")
         #expect(try await client.cli.get("jobs/a").text(at: "spec.shell.user") == "nobody")
+        // Rota never deletes an ephemeral job. That is refused for a daily job, which would run
+        // again, and only reported for one that has no schedule.
         let refused = try await client.post("/v1/jobs", job("b", ["ephemeral": true]))
         #expect(refused.status == 400 && refused.json.string?.hasPrefix("ephemeral: ") == true)
         for isEphemeral in [true, false] {
@@ -51,6 +54,7 @@ import Vocabulary
         let read = try await client.get("/v1/jobs/a")
         #expect(try await client.post("/v1/jobs", read).json == read)
         #expect(try await client.cli.get("jobs/a")["spec"] == spec)
+        // Another schedule removes the anchor; each round first restores the interval.
         for schedule: Value in ["@daily", "@manually"] {
             try await client.post("/v1/jobs", read)
             #expect(
@@ -183,6 +187,7 @@ import Vocabulary
         let id = try #require(answer.json.text(at: "data.task_id"), "\(answer.json)")
         let task = try await client.get("/xcron/queryTask?task_id=" + id)["data"]?["callback"]
         #expect(task?.text("url") == url.replacing("hunter2", with: "xxxxx"))
+        // As in Go, an integer that is too large is rounded to a floating-point number.
         #expect(task?["body"] == ["N": .number(1.2345678901234567e19)])
         try await client.cli.cluster.end()
     }

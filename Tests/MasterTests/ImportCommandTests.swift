@@ -74,11 +74,13 @@ import Vocabulary
 
     @Test func `keeps its zone, and names the other defaults of its tenant`() async throws {
         await cli.done("tenant set default time_zone=Asia/Tokyo retries=3 owner=li")
+        // The tenant's defaults are a second change. It is not accepted, so the job is paused.
         let output = await cli.done(try line() + " --accept nodes").output
         #expect(output.contains("changes defaults") && output.contains("2 changes in 1 job, 1 p"))
         let crontab = try folder.write("0 3 * * * /bin/b\n", to: "crontab")
         let errors = await cli.done("job import crontab \(crontab) --tz UTC").errors
         #expect(errors.contains("defaults for retries"), "\(errors)")
+        // Both jobs stay in UTC, for which `time_zone` is omitted, and do not move to Tokyo.
         #expect(try await cli.get("jobs").column("spec").map { $0["time_zone"] } == [nil, nil])
         try await cli.cluster.end()
     }
@@ -95,6 +97,7 @@ import Vocabulary
 
     @Test func `leaves a job paused or live, and says which`() async throws {
         await cli.done(try line())
+        // The first import paused the job for its unaccepted change. Later ones keep its state.
         #expect(await cli.done(try line() + " --accept all").output.contains("(stays paused)"))
         await cli.done("job resume a")
         #expect(await cli.done(try line("disabled: true")).output.contains("stays active"))
@@ -107,6 +110,7 @@ import Vocabulary
     @Test func `gives no two jobs one id of XXL-JOB`() async throws {
         let row = "- {id: 7, jobGroup: 1, appname: shop, executorHandler: h}"
         let line = "job import xxl-job " + (try folder.write(row, to: "rows.yaml"))
+        // Importing the same job again is allowed, but not under a second name.
         for _ in 1...2 { await cli.done(line) }
         #expect(
             await cli.rota(line + " --prefix old/").output.contains(
@@ -136,6 +140,7 @@ import Vocabulary
         try await runs.finish(runs.claimDue(), as: .succeeded)
         let status = try await cli.get("jobs/a")["status"]
         let end = try #require(try await cli.get("runs").column("finished").first?.instant)
+        // The job is due every ten seconds, but its cooldown lasts an hour from the run's end.
         #expect(status?["next"]?.instant == end.advanced(by: .seconds(3_600)))
         #expect(await cli.rota("why a").output.contains("for its cooldown to end"))
         try await cli.cluster.end()

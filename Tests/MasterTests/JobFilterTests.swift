@@ -13,6 +13,7 @@ import Vocabulary
     @Test func `gives the same result as a naive search`() {
         var chance = SeededGenerator(seed: 7)
         for _ in 0..<2_000 {
+            /// Random text of only `a` and `b`, so that partial matches are frequent.
             func text(_ length: ClosedRange<Int>) -> [UInt8] {
                 (0..<Int.random(in: length, using: &chance)).map { _ in
                     .random(in: 0x61...0x62, using: &chance)
@@ -27,6 +28,7 @@ import Vocabulary
     @Test func `takes at most two hundred bytes`() throws {
         _ = try JobFilter(String(repeating: "a", count: 200))
         #expect(throws: Problem.self) { try JobFilter(String(repeating: "a", count: 201)) }
+        // Each `é` takes two bytes.
         #expect(throws: Problem.self) { try JobFilter(String(repeating: "é", count: 101)) }
     }
 }
@@ -51,6 +53,7 @@ import Vocabulary
         arguments: [
             [("cursor", "garbage")], [("state", "faild")], [("from", "yesterday")],
             [("from", "2026-01-02T00:00:00Z"), ("to", "2026-01-01T00:00:00Z")],
+            // One exact time cannot be combined with a range.
             [("instant", "2026-01-02T00:00:00Z"), ("to", "2026-01-03T00:00:00Z")],
         ]
     )

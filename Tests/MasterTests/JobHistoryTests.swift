@@ -141,11 +141,14 @@ import Vocabulary
         var facts = facts()
         facts.common.chainRoot = (name: "first", isExpected: false)
         facts.common.job.spec.flow.after = ["first": .succeeded]
+        // The first job skipped 8 and 9, and has begun 10. It has handled the earlier times too,
+        // but no record of them is left, so they get no entry.
         facts.chainSkips = [SkipRange(from: at(7), through: at(9), count: 2, reason: .misfire)]
         facts.chainTimes = [at(10)]
         #expect(entries(facts).map(line) == ["10 waiting 1", "9 skipped 2"])
     }
 
+    /// Two reasons are left out: a pause has its own sentence, and a first job waits for no other.
     @Test(arguments: Set(SkipReason.allCases).subtracting([.paused, .after]))
     func `says why the first job skipped a time, to those who may read it`(reason: SkipReason) {
         var facts = facts()
@@ -248,6 +251,7 @@ import Vocabulary
         #expect(found.last?.at == at(3) && found.last?.reasonText == "disk")
     }
 
+    /// With `readFrom`, pages that start at or after that second treat older records as unread.
     @Test(arguments: [1, 2, 3, 50], [Int64?.none, 4])
     func `has every entry once, however it is paged`(limit: Int, readFrom: Int64?) {
         var all = facts(handled: 8)
@@ -282,6 +286,7 @@ import Vocabulary
         func key(_ line: String?) -> String? {
             CommonCause.key(exit: .code(1), reason: .relaying("exit 1"), lastLine: line)
         }
+        // A line that has only a time gives no key, and times in a line make no difference.
         #expect(key(nil) == nil && key("12:00") == nil)
         #expect(key("12:00 disk full") == key("12:07 disk full"))
         #expect(key("disk full") != key("access denied"))
@@ -295,6 +300,8 @@ import Vocabulary
             let key = ObjectKey(tenant: "default", kind: .job, name: "tick")
             let job = try await cli.cluster.master.context.editor.record(key)
             let (start, time) = (job.createdAt, Instant(unixSeconds: job.createdAt.unixSeconds + 1))
+            // Skips are ordered by their ends, so the hour-long range comes after the 30 single
+            // skips. That is more than the 10 that `why` reads at first.
             let skips =
                 [SkipRange(from: start, through: start + .seconds(3_600), count: 0, reason: .store)]
                 + (100..<130).map { .single(start + .seconds($0), because: .superseded) }

@@ -12,7 +12,9 @@ import Vocabulary
 struct `The list of jobs` {
     /// Only `a` has run, on the node n9 of `TestRuns`, and only `c` is due within the hour.
     ///
-    /// The wrong queries have four unknown names, and a cursor of another sort order.
+    /// The wrong queries have four unknown names, and a cursor of another sort order. In the
+    /// filters, `%22` is a quote and `%3C` is `<`; one that begins with `&` only sorts. The last
+    /// checks find the one failure of `a` in the status, the list of problems and the statistics.
     @Test func `is filtered, sorted, counted and cut by the master`() async throws {
         let cluster = try await MasterCluster()
         let job = try await cluster.makeJob(
@@ -77,6 +79,7 @@ struct `The list of jobs` {
         let cluster = try await MasterCluster()
         let job = try await cluster.makeJob("a").with(["spec": ["shell": "false"]])
         #expect(try await cluster.ask("PUT", "/v1/jobs/a", job).status == 200)
+        // The document still carries version 1, so sending it again is a conflict.
         let late = try await cluster.ask("PUT", "/v1/jobs/a", job)
         #expect(late.status == 412 && late.document["current"]?["version"] == 2)
         #expect(

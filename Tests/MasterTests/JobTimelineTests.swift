@@ -8,7 +8,7 @@ import Vocabulary
 @testable import Verdicts
 @testable import Master
 
-/// Which instants there were, with calendars, and what is said of those they took out.
+/// When a job with calendars was due, and how the times that they excluded are explained.
 @Suite struct `A job's timeline` {
     private let zones = ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
 
@@ -37,6 +37,7 @@ import Vocabulary
         return Job(spec: spec)
     }
 
+    /// Monday to Friday and Saturday 14 February 2026, except the holidays of 15 to 23 February.
     private func workdays() throws -> DayCalendar {
         DayCalendar(
             weekdays: DayCalendar.workweek,
@@ -125,6 +126,7 @@ import Vocabulary
             )
         ]
         let timeline = try timeline(CalendarUse(only: "c"), calendars)
+        // Friday 27 February is the last workday before the edit, and nothing is due after it.
         #expect(timeline.instant(atOrBefore: edit) == (try at("2026-02-27T01:00:00Z")))
         #expect(
             timeline.instant(atOrBefore: try at("2026-04-01T00:00:00Z"))

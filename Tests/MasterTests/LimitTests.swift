@@ -62,6 +62,7 @@ extension MasterCluster {
 
 @Suite struct `The limits` {
     @Test func `match those in the documentation`() throws {
+        // Both the table's rows and the settings are reduced to lines such as "body_bytes 4MiB".
         let page = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../docs/reference/limits.md").standardized
         let rows = try String(contentsOf: page, encoding: .utf8).split(separator: "\n")

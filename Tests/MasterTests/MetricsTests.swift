@@ -34,6 +34,7 @@ struct `A scrape` {
     /// A cluster whose store is behind a proxy.
     private func clusterBehindProxy() async throws -> (MasterCluster, ServerProxy) {
         let url = try PostgresServer.freshURL()
+        // This is the HOST:PORT of the URL.
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         let proxy = try ServerProxy(to: String(place))
         return (try await MasterCluster(storeURL: url.replacing(place, with: proxy.place)), proxy)
@@ -144,6 +145,7 @@ struct `A scrape` {
         let runs = try await TestRuns(cluster)
         try await cluster.makeJob("load", ["shell": "true", "schedule": "0 3 * * *", "shards": 2])
         let success = "last_success_timestamp_seconds{load}"
+        // The first shard succeeds in both rounds; `second` is the outcome of the other.
         for second in [RunState.failed, .succeeded] {
             #expect(try await cluster.send("POST", "/v1/jobs/load/runs").status < 300)
             var shards: [Grant] = []
@@ -171,6 +173,7 @@ struct `A scrape` {
         let path = "/v1/runs/\(grants[0].run):mark"
         #expect(try await cluster.send("POST", path, ["state": "skipped"]).status == 201)
         let marked = try await jobs(cluster)
+        // The outcome `skipped` counts as a success.
         #expect(marked["last_outcome{load,outcome=skipped}"] == "1" && marked[success] != "0")
         try await cluster.end()
     }
@@ -212,6 +215,7 @@ struct `A scrape` {
         for seed in 0..<UInt64(20) {
             var (sample, chance) = (JobSample(limit: 4), SeededGenerator(seed: seed))
             for job in all.shuffled(using: &chance) { sample.add(job) }
+            // In any order of adding, the tenants take turns, each with its jobs by name.
             #expect(sample.jobs.map(\.key.name) == ["j10", "j11", "j12", "only"], "seed \(seed)")
             // Of 21 jobs, 4 are in the sample.
             #expect(sample.omitted == 17)
@@ -228,7 +232,7 @@ struct `A scrape` {
         #expect(silent["rota_store_up"] == "0" && troubles(silent).isEmpty)
         #expect(silent["rota_jobs_omitted"] == nil)
         proxy.isMute = false
-        proxy.cut()
+        proxy.cut()  // This ends the connections that hang, so that the master opens new ones.
         try await requireEventually {
             let back = try await scrape(cluster, token: token)
             return back["rota_store_up"] == "1" && !troubles(back).isEmpty

@@ -34,6 +34,7 @@ struct `A tenant that is not there` {
     @Test func `is named beside an edit that changes nothing or is refused`() async throws {
         let cluster = try await MasterCluster()
         _ = try await cluster.ask("POST", "/v1/users?tenant=shop", ["name": "dee"])
+        // The user has no role in the mistyped tenant, so revoking it there changes nothing.
         let revocation: Value = ["role": .null]
         let mistyped = try await cluster.send("PATCH", "/v1/users/dee?tenant=shpo", revocation)
         #expect(mistyped.status == 200 && mistyped.header("Rota-Near-Tenant") == "shop")
@@ -62,6 +63,7 @@ struct `A tenant that is not there` {
         let cluster = try await MasterCluster()
         try await cluster.makeJob("pay", tenant: "bank")
         let token = try await cluster.token(tenant: "shop", role: .admin)
+        // `bank` exists, but the token may not learn that, so it is never suggested.
         let hints = [
             "shpo": "Did you mean shop?", "bnak": "rota tenant list", "bank": "rota tenant list",
         ]

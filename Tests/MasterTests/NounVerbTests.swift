@@ -22,7 +22,9 @@ import Vocabulary
             #expect(
                 await cli.done("run show \(newest.lowercased()) -o json").document["job"] == "gate"
             )
+            // `kill` chooses the newest open run, not the newer one that has ended.
             #expect(await cli.rota("kill gate").errors.contains("Kill run \(open[1])"))
+            // `approve` does not choose between two open runs, so one is refused to leave only one.
             let unclear = await cli.rota("run approve gate")
             #expect(unclear.code == .usage && open.allSatisfy(unclear.errors.contains))
             await cli.done("run refuse \(open[1])")
@@ -45,6 +47,7 @@ import Vocabulary
             #expect(await cli.rota("run retry a 01JD8ZQ4V0000000000000000A").code == .notFound)
             #expect(await cli.rota("job run a b --follow").code == .usage)
             #expect(await waiting() == 0)
+            // A job that is named twice is started once.
             #expect(await cli.done("job run a b a -o json").document["items"]?.array?.count == 2)
             await cli.done("run retry a b")
             // `a` and `b` each have one manual start and one retry.
@@ -103,6 +106,7 @@ import Vocabulary
 
     @Test func `silence what is there, and warn of a pattern that fits nothing`() async throws {
         try await TestCLI.populated { cli in
+            // The subjects are a job, a node, the cluster's store, and a pattern that fits `hello`.
             for subject in ["hello", "north", "store", "'hel*'"] {
                 #expect(await cli.done("silence add \(subject)").errors == "")
             }
@@ -146,6 +150,7 @@ import Vocabulary
                     "\(said)"
                 )
             }
+            // The schedule is quoted as written, while its time is shown in the requested zone.
             let once = await cli.done("why c --zone Asia/Tokyo").output
             #expect(once.contains("@at 2100-01-01T00:00:00Z") && once.contains("09:00:00+09:00"))
         }

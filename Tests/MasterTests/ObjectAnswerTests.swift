@@ -8,7 +8,7 @@ import Vocabulary
 
 /// Pins real answers field by field: null, absent and empty are three different things to clients.
 @Suite(.tags(.integration)) struct `The API responses for` {
-    /// Each of `requests`, as in `POST /v1/jobs {…}`, with its status, headers and answer.
+    /// Sends each line of `requests` (`METHOD PATH [BODY]`), and returns a log of the responses.
     private func transcript(of requests: String, at cluster: MasterCluster) async throws -> String {
         var text = ""
         for line in requests.split(separator: "\n") {
@@ -16,7 +16,7 @@ import Vocabulary
             let body = try words.dropFirst(2).first.map { try JSON.parse(Array($0.utf8)) }
             let headers = ["PATCH", "DELETE"].contains(words[0]) ? ["If-Match": "*"] : [:]
             var answer = try await cluster.send(words[0], words[1], body, headers: headers)
-            // A master that is held up answers what it has by then.
+            // A slow master returns an incomplete response, so repeat the request in that case.
             try await requireEventually {
                 guard answer.text.contains(#""complete":false"#) else { return true }
                 answer = try await cluster.send(words[0], words[1], body, headers: headers)
@@ -29,7 +29,9 @@ import Vocabulary
         return text
     }
 
-    /// Without what differs from run to run; the requests name only years that are over.
+    /// Replaces the ids, durations and times that differ from run to run.
+    ///
+    /// Times before 2025 are kept, because they follow from the fixed dates in the requests.
     private func masked(_ text: String) -> String {
         text.replacing(/20(?:2[5-9]|[3-9]\d)-\d\d-\d\d(?:[T ][\d:.]+Z?)?/, with: "TIME")
             .replacing(/"uid":"\w+"/, with: #""uid":"UID""#)

@@ -6,7 +6,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `The verbs of objects` {
-    /// One of each kind whose spec is made by `add`: how, and a field that takes any text.
+    /// Each kind, the arguments with which `add` creates one, and a field that takes any text.
     private static let samples: [(kind: String, adding: String, field: String)] = [
         ("calendar", "weekdays=mon,tue", "description"), ("pool", "limit=2", "description"),
         ("channel", "type=sendmail to=ada", "description"), ("template", "title=News", "text"),
@@ -39,6 +39,7 @@ import Vocabulary
                 #expect(await spec(kind, "b/2", cli)?[field] == "third")
                 await cli.done("\(kind) set a \(field)=")
                 #expect(await spec(kind, "a", cli)?[field] == nil)
+                // No object is named `none`, so the command changes nothing, not even `a`.
                 #expect(await cli.rota("\(kind) set a none \(field)=x").code == .notFound)
                 #expect(await spec(kind, "a", cli)?[field] == nil)
                 let some = await cli.done("\(kind) list --filter name:b/ -n 1 -o name")
@@ -58,6 +59,7 @@ import Vocabulary
             cli.state.withLock { $0.edit = { $0.replacing("theirs", with: "mine") } }
             for (kind, adding, field) in Self.samples {
                 for (round, line) in ["set a \(field)=mine", "edit a"].enumerated() {
+                    // The other user writes between this command's read and its write.
                     let theirs = "theirs\(round)"
                     cli.state.withLock { state in
                         state.interruption = {
@@ -67,6 +69,7 @@ import Vocabulary
                     #expect(await cli.rota("\(kind) \(line)").code == .conflict, "\(kind) \(line)")
                     #expect(await spec(kind, "a", cli)?[field] == .string(theirs))
                 }
+                // The failed `edit` has saved its draft, which conflicts with their value.
                 let again = await cli.rota("\(kind) edit a --from-saved")
                 #expect(
                     again.errors.contains("You and another user both changed 1 field of \(kind)/a")
@@ -96,6 +99,7 @@ import Vocabulary
             // Adding the channel again needs no confirmation only if its encrypted values are
             // unchanged, so its success shows that they were kept.
             await cli.done(adding)
+            // A new URL without the secret is refused, and leaves the channel as it was.
             #expect(await cli.rota("channel set ops url=https://other.example/x").code == .failed)
             await cli.done(adding)
         }

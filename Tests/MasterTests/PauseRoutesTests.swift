@@ -45,12 +45,13 @@ struct `Pauses through a master` {
             #expect(answer.document["summary"] == ["unchanged": 1])
         }
         #expect(try await cluster.ask("POST", "/v1/jobs/pay:resume").status == 200)
-        // A pause that has ended is none.
+        // A pause whose end is in the past changes nothing.
         let over: Value = ["until": "2020-01-01T00:00:00Z"]
         #expect(
             try await cluster.ask("POST", "/v1/apply", manifest(over)).document["summary"]
                 == ["unchanged": 1]
         )
+        // The job is no longer paused, so the same manifest now pauses it again.
         let diff = try await cluster.ask("POST", "/v1/apply", manifest(stopped)).document
         #expect(diff["results"]?.array?.first?["diff"] == ["paused: wrong amounts"])
         let faulty = try await cluster.ask("POST", "/v1/apply", manifest(["untill": "x"]))

@@ -56,7 +56,9 @@ struct `Starts that wait` {
             await cli.done("job add far --on-tag zone=mars --shell true")
             await cli.done("job run pooled far")
             #expect(try await wait(of: "far")?["code"] == "awaits-able-node")
+            // The reason names `north`, the only node, which lacks the tag.
             #expect(await cli.done("run list --state waiting --job far").output.contains("north"))
+            // Nothing runs in the pool yet, so the pool is not the reason.
             #expect(try await wait(of: "pooled")?["code"] != "awaits-pool")
 
             try await cli.cluster.putJob("billed", ["worker": ["app": "shop", "handler": "bill"]])
@@ -64,7 +66,8 @@ struct `Starts that wait` {
             #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
             await cli.done("job cancel billed")
 
-            // Cancel all other starts, so that only `holder` is claimed and fills the pool.
+            // Cancel all other starts, including the backfill of `yearly` that `populated` made,
+            // so that only `holder` is claimed and fills the pool.
             await cli.done("job cancel pooled")
             await cli.done("job set holder pool=narrow")
             await cli.done("job cancel far yearly")
@@ -82,7 +85,7 @@ struct `Starts that wait` {
             await cli.done("tenant set default running=1")
             await cli.done("job run plain")
             #expect(try await wait(of: "plain")?["values"] == ["quota": "running", "limit": 1])
-            // The quota will have room again, but no node will come by itself.
+            // For `far` the missing node is named, since waiting for the quota would not help.
             #expect(try await wait(of: "far")?["code"] == "awaits-able-node")
         }
     }

@@ -46,6 +46,7 @@ struct `A personal token` {
     @Test func `comes from a login that its user approves once, with a password`() async throws {
         let cluster = try await MasterCluster()
         let other = try await Browser(cluster, as: ["name": "eve"])
+        // This only creates the user. `ada` below is another browser, which is not signed in.
         _ = try await Browser(cluster, as: ["name": "ada", "role": "editor"], in: "shop")
         let (login, ada) = (try await Login(cluster), Browser(cluster))
         #expect(try await ada.send("GET", login.page).text.contains("current-password"))
@@ -136,6 +137,7 @@ struct `A personal token` {
             encoding: .utf8
         )
         let token = String(try #require(saved.firstMatch(of: /rota_\w+~ada/)).0)
+        // The fake provider's cluster maps the group `it` to the role admin.
         #expect(try await role(of: token, cluster) == "admin")
         let refusal = try await Browser(cluster).send(
             "POST",
@@ -210,6 +212,8 @@ struct `A personal token` {
         }
         let limited = try await derive(["role": "operator"], from: token).document.text("token")
         let child = try await derive(["role": "admin"], from: limited).document.text("token")
+        // A derived token cannot outlast its parent. A limited one may neither end all of the
+        // user's sessions nor change the profile.
         #expect(try await derive(["ttl": "90d"], from: token).status == 403)
         for (method, path, body): (String, String, Value?) in [
             ("DELETE", "/v1/sessions?all=1", nil), ("PATCH", "/v1/whoami", ["language": "zh"]),
@@ -232,6 +236,7 @@ struct `A personal token` {
             for held in [token, limited, child] { found.append(try await role(of: held, cluster)) }
             #expect(found == expected)
         }
+        // A new user with the same name does not inherit the old user's tokens.
         _ = try await cluster.ask("DELETE", "/v1/users/ada")
         _ = try await Browser(cluster, as: ["name": "ada", "role": "admin"], in: "shop")
         #expect(try await role(of: token, cluster) == "401")

@@ -94,6 +94,7 @@ import Vocabulary
         // Without a uuid, a job is pinged by its uid, which every reader can see.
         let job = try await cluster.makeJob("beat", ["ping": [:]])
         #expect(job.text(at: "status.warnings.0")?.contains("every reader can ping") == true)
+        // A `/log` ping reports neither a start nor an end, so it only probes the address.
         #expect(try await cluster.send("GET", "/ping/\(job.text("uid"))/log").status == 200)
         _ = try await put(spec(Self.first), cluster)
         #expect(try await cluster.send("GET", "/ping/\(job.text("uid"))/fail").status == 404)

@@ -18,6 +18,7 @@ import Vocabulary
             restartPolicy: OnFailure, containers: [{name: a, image: alpine, args: [$$1]}]}}}}
         """
 
+    /// Imports `cronJob` as job `a`; "no changes" means that the import has altered no setting.
     private func cli(importing options: String) async throws -> TestCLI {
         let cli = try await TestCLI(at: MasterCluster())
         let folder = try TestFolder()
@@ -72,7 +73,7 @@ import Vocabulary
         for line in ["status", "why a", "run show a"] {
             #expect(await cli.rota(line).output.contains("its Pod goes on"), "\(line)")
         }
-        // Another node adopts the Pod under a new, later run id.
+        // Another node adopts the Pod under a new run id, which the leading 7 makes a later one.
         let next = RunID("7" + first.run.text.dropFirst())
         _ = try await cli.cluster.store.applyFlowOrder(
             .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
@@ -112,6 +113,7 @@ import Vocabulary
     }
 
     @Test func `gets advice that fits an image`() {
+        // On a host the fix is to update a package; in a container it is to use a newer image.
         let finding = CheckResult.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
         #expect(finding.fix.hasPrefix("apt") && finding.forImage.fix.contains("newest image"))
     }

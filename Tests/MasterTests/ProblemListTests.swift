@@ -179,6 +179,7 @@ import Vocabulary
             let shown = await cli.done("incident list -o json").document.items("items")
             #expect(shown.map { $0["since"]?.instant } == [watch.outageStart])
 
+            // The outage can be acknowledged although no notifier has stored an incident.
             await cli.done("incident ack \(try #require(shown.first).text("id"))")
             #expect(await cli.done("status").output.contains("acknowledged by"))
             let standing = MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
@@ -263,6 +264,7 @@ import Vocabulary
             let standard = await kinds()
             #expect(standard?.array?.contains("store-trouble") == true)
             #expect(await cli.done("policy list").errors == "")
+            // Narrow `ops` to the default policy of release 0.2.0. `team` covers no store problems.
             await cli.done("policy set ops when=failed,lost,not-started")
             await cli.done("policy add team channel=ops when=failed,node-down")
             #expect(await cli.rota("doctor").output.contains("no policy alerts on store problems"))

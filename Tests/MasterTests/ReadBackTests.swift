@@ -12,6 +12,7 @@ struct `A submitted object` {
     @Test func `is refused with a pointer if it could not be read back`() async throws {
         let cluster = try await MasterCluster()
         try await cluster.makeJob("a")
+        // The decoder of a stored job accepts a reason of at most 1,024 bytes.
         let reason = String(repeating: "x", count: 1_100)
         let refused = try await cluster.ask("POST", "/v1/jobs/a:pause", ["reason": .string(reason)])
         #expect(refused.status == 422)
@@ -64,7 +65,7 @@ struct `A submitted object` {
         #expect(items[1]["spec"]?["shell"] == "echo old")
         let attention = try await cluster.ask("GET", "/v1/cluster").document["attention"]?.array
         #expect(attention?.map { $0["job"] } == ["gone", "long", "newer"])
-        // It can be paused and resumed, and nothing is lost that only others understand.
+        // Pausing `newer` keeps its unknown field. Resuming `long` removes the overlong reason.
         let paused = try await cluster.ask("POST", "/v1/jobs/newer:pause", ["reason": "moving"])
         #expect(paused.status == 200 && paused.document["spec"]?["later"] == [1])
         #expect(paused.document["status"]?["paused"]?["reason"] == "moving")

@@ -21,6 +21,7 @@ struct `A master's reasons` {
 
     @Test func `stay with each fault of a manifest`() async throws {
         let cluster = try await MasterCluster()
+        // There are three faults: a misspelled field, an invalid timeout, and `b` has no task.
         let spec: Value = ["shell": "true", "timeout": true, "shedule": "@daily"]
         let body: Value = ["items": [["name": "a", "spec": spec], ["name": "b", "spec": [:]]]]
         let refusal = try await cluster.ask("POST", "/v1/apply", body).document

@@ -77,6 +77,7 @@ extension MasterCluster {
     @Test func `shows a job that the retry did not reach as not run`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
+            // `report` now runs only if `load` fails: the first time, but not after the retry.
             try await cli.cluster.putJob("report", ["after": ["load": "failed"], "shell": "true"])
             await cli.done("job run extract")
             try await chain.runNext(.succeeded, .failed, .succeeded)
@@ -112,6 +113,7 @@ extension MasterCluster {
             let cli = chain.cli
             await cli.done("job run extract")
             let failed = try await chain.runNext(.succeeded, .failed)[1]
+            // A run cannot be marked as failed, and `Rows` is not a valid name for a result.
             #expect(await cli.rota("run mark load failed").code == .usage)
             #expect(await cli.rota("run mark load succeeded --set Rows=1").code != .done)
             #expect(await chain.waiting() == [])
@@ -123,6 +125,7 @@ extension MasterCluster {
             #expect(await cli.done("run show \(failed)").output.contains("succeeded by \(author)"))
             let entry = await cli.done("audit list -n 1 -o json").document["items"]?.array?.first
             #expect(entry?["action"] == "run.mark" && "\(entry as Any)".contains("by psql"))
+            // The run has been marked, so a second mark is refused.
             #expect(await cli.rota("run mark load succeeded").code != .done)
         }
     }
@@ -156,6 +159,7 @@ extension MasterCluster {
     @Test func `gives no approval`() async throws {
         try await ChainCLI.with { chain in
             let cli = chain.cli
+            // `load` becomes an approval. It fails, and a mark must not replace the approval.
             try await cli.cluster.putJob("load", ["after": "extract", "approval": [:]])
             await cli.done("job run extract")
             try await chain.runNext(.succeeded, .failed)
@@ -220,6 +224,7 @@ extension MasterCluster {
                 ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
             )
             #expect(await chain.cli.done(line + " --parallel").document["serial"] == false)
+            // None of the runs is finished, yet all three days can be claimed.
             for _ in 1...3 { #expect(try await chain.runs.claimDue().count == 1) }
         }
     }
@@ -249,6 +254,7 @@ extension MasterCluster {
             await cli.done("job pause report")
             await cli.done("job run extract")
             try await chain.runNext(.succeeded, .failed)
+            // The retry of `load` succeeds, but the chain then stops at the paused `report`.
             async let waited = cli.rota("run retry load --graph --wait")
             try await requireEventually {
                 try await !cli.cluster.store.dueStarts(perJob: 9).isEmpty
@@ -275,6 +281,7 @@ extension MasterCluster {
             let cli = chain.cli
             let next = await cli.done("job next extract -n 2 -o json").output
             let due = try #require(next.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).last).0
+            // The pause lasts from 01:00 to 03:00, around the second next start of `extract`.
             let start = due.replacing("T02", with: "T01")
             let planned = await cli.done("job pause load --from \(start) --for 2h")
             #expect((planned.output + planned.errors).contains("affects report"))
@@ -320,6 +327,7 @@ extension MasterCluster {
             let before = await next()
             try #require(before.count == 4)
             let start = before[1].replacing("T02", with: "T01")
+            // A planned pause needs an end, and must not lie in the past.
             #expect(await cli.rota("job pause extract --from \(start)").code == .usage)
             #expect(await cli.rota("job pause extract --from 2020-01-01 --for 1h").code == .usage)
             // The pause begins an hour before the second start, and so also covers the third.
@@ -341,6 +349,7 @@ extension MasterCluster {
             let cli = chain.cli
             await cli.done("job set extract schedule=@hourly")
             let now = cli.cluster.master.context.clock.now
+            // Midnight UTC of the day after tomorrow.
             let day = Instant(unixSeconds: (now.unixSeconds / 86_400 + 2) * 86_400)
             let start = day.advanced(by: .seconds(5 * 3_600))
             await cli.done("job pause extract --from \(start) --for 2h")

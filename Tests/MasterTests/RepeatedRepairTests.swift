@@ -31,6 +31,7 @@ extension ChainCLI {
             try await chain.backfillSync("keep.runs=1")
             _ = try await cli.cluster.store.prune(StoreRetention())
             await cli.done("job set sync keep.runs=50")
+            // The pruned days are still known to have run, although the limit was raised again.
             let why = await cli.done("why sync --at 2020-01-01T06:00:00Z -o json")
             #expect(why.document["verdict"] == "pruned" && why.output.contains("--again"))
             await cli.done(line)
@@ -79,6 +80,7 @@ extension ChainCLI {
             await chain.cli.done("backfill cancel \(id) --yes")
             await chain.cli.done("job set sync timeout=20m")
             await chain.cli.done(line)
+            // The first of the three days has succeeded, which leaves the two cancelled ones.
             #expect(await chain.waiting().count == 2)
         }
     }
@@ -151,6 +153,7 @@ extension ChainCLI {
             // Removing the chain's steps imitates a restore, since a backup has only the runs.
             let steps = try await cli.cluster.store.ledger(under: "local/flow/")
             try await cli.cluster.store.post(steps.map { .remove($0.key) })
+            // This is the first day's `load`, which the second day's has overtaken.
             let old = runs[1]
             for line in [
                 "retry \(old) --graph --plan", "retry \(old)", "retry \(old) --graph",
@@ -159,7 +162,7 @@ extension ChainCLI {
                 let refusal = await cli.rota("run \(line)").errors
                 try #require(refusal.contains("ran after this one in the serial chain"), "\(line)")
             }
-            await cli.done("run retry \(runs[3])")
+            await cli.done("run retry \(runs[3])")  // The second day's `load` may be retried.
         }
     }
 
@@ -174,11 +177,13 @@ extension ChainCLI {
             await cli.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             // `extract` and `load` run for both days; `report` is paused.
             let runs = try await chain.runNext(.succeeded, .succeeded, .succeeded, .succeeded)
+            // Only the second day can continue, because it has overtaken the first in the chain.
             #expect(await cli.rota("job resume report --continue").code == .conflict)
             try await chain.runNext(.succeeded)
             let advice = await cli.done("job resume report").errors
             #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
             #expect(!advice.contains("--continue"))
+            // Once the first day's run is pruned, it cannot be retried, so a backfill is suggested.
             await cli.done("job set extract keep.runs=1")
             _ = try await cli.cluster.store.prune(StoreRetention())
             let later = await cli.done("job resume report").errors

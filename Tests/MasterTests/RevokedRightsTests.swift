@@ -86,6 +86,7 @@ struct `Rights at a master` {
 
     @Test func `of a token do not outlast the token that has made it`() async throws {
         let cluster = try await MasterCluster()
+        // A token that `brief` creates has its expiry by default; a later expiry is refused.
         let brief = try await token(cluster, ["name": "brief", "role": "admin", "ttl": "1h"])
         let maker = brief.text("token")
         #expect(try await token(cluster, ["name": "a"], by: maker)["expires"] == brief["expires"])
@@ -154,6 +155,8 @@ struct `A new tenant` {
         ]
         let refusing = [Self.header: "refuse"]
         for (number, edit) in edits.enumerated() {
+            // Each edit is refused with the header, and creates its tenant without it. After that,
+            // the tenant exists, so the header has no effect.
             let name = "t\(number)"
             let refused = try await cluster.ask(
                 edit.method,
@@ -186,6 +189,7 @@ struct `A new tenant` {
         )
         #expect(trial.header(Self.header) == "x")
         #expect(try await !cluster.names("/v1/tenants").contains("x"))
+        // The default tenant does not count as new.
         #expect(
             try await cluster.send("POST", "/v1/jobs", edits[0].body, headers: refusing).status
                 == 201

@@ -58,6 +58,7 @@ import Vocabulary
 
     @Test func `combines repeated filters, and refuses other repeated parameters`() async {
         let states = [(name: "state", value: "failed,lost"), (name: "state", value: "killed")]
+        // The route responds with its `state` values, and whether `watch` is on.
         #expect(await ask("GET", states).text == #"["failed", "lost", "killed"] false"#)
         #expect(await ask("GET", [("limit", "1"), ("limit", "2")]).status == 400)
         #expect(await ask("GET", [("tenant", "acme"), ("tenant", "acme")]).status == 400)
@@ -139,6 +140,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // The record is at version 1, so the header is met if it lists 1 or is `*`.
             ("\"1\"", true), ("\"1\", \"8\"", true), ("\"8\",\"1\"", true), ("W/\"1\"", true),
             ("1", true), ("*", true), ("\"9\"", false), ("\"8\", \"9\"", false),
         ]

@@ -7,6 +7,7 @@ import Vocabulary
 private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 
 @Suite(.tags(.integration)) struct `The runs of many jobs` {
+    /// Up to 20 matching jobs are queried one by one; for more, the runs of all jobs are scanned.
     @Test(arguments: [2, 21]) func `are filtered, page after page`(jobs: Int) async throws {
         try await TestCLI.with { cli in
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
@@ -27,6 +28,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
                 cursor = page["next"]?.string
             }
             #expect(found == wanted.sorted(by: >).map(Value.string))
+            // Each query finds the two failed runs; `said=1` only asks for their last output lines.
             for query in ["state:failed", "etl&state=failed&said=1", "etl&job=etl/1"] {
                 #expect(
                     try await cli.get("runs?filter=" + query).column("job") == ["etl/1", "etl/1"]
@@ -72,11 +74,13 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             await cli.done("job set a timeout=20m")
             let bad = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
             try await cli.makeRuns(1, of: "a", ending: .succeeded)
+            // The first run has no earlier success, and `same` has the same spec as `good[1]`.
             #expect(try await cli.get("runs/\(good[0])/diff")["other"] == .null)
             #expect(try await cli.get("runs/\(same)/diff")["changes"] == [])
             // The pause and the resume made versions 2 and 3, and the timeout version 4.
             #expect(await cli.done("run diff a \(same)").output.contains("version  3 → 4"))
             await cli.done("job rm a --yes")
+            // `bad` is compared with `good[1]`, not the later success. The runs have no logs.
             let diff = await cli.done("run diff \(bad) -o json").document
             #expect(diff["other"]?["id"] == .string(good[1]) && diff["lines_complete"] == false)
             #expect(
@@ -108,9 +112,11 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let before = try await cli.get("runs/\(own)/diff")
             try await cli.cluster.makeJob("a", tenant: "shop")
             try await cli.save("secret", "db", ["value": "their-value"], in: "shop")
+            // Another tenant's secret of the same name does not show; a change of our own does.
             #expect(try await cli.get("runs/\(own)/diff") == before)
             try await cli.save("secret", "db", ["value": "our-new-value"])
             #expect(try await cli.get("runs/\(own)/diff").column("name", of: "secrets") == ["db"])
+            // An app's token sees only the runs of that app, and no secrets.
             let token = await cli.done("token add app --app bill --role reader").output.trimmed
             try await cli.catchUp()
             for (path, status) in [
@@ -158,6 +164,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             for (count, state) in [(2, RunState.succeeded), (3, .failed)] {
                 try await cli.save("job", "a", ["shell": "true", "shards": .of(count)])
                 _ = try await cli.cluster.ask("POST", "/v1/jobs/a/runs")
+                // The first claim splits the start into shards, and the second one claims those.
                 for _ in 0..<2 { try await node.finish(node.claimDue(), as: state) }
             }
             var others: [String: String] = [:]
@@ -194,6 +201,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             let bad = try await cli.makeRuns(1, of: "a", ending: .failed)[0]
             let text = await cli.done("run diff a").output
             #expect(text.contains("ping") && !text.contains(uuid.prefix(8)))
+            // Another job's run is a bad request, and another tenant's run is not found.
             for (name, tenant, status) in [("b", "default", 400), ("a", "shop", 404)] {
                 let other = try await TestRuns(cli.cluster).start(
                     cli.cluster.makeJob(name, tenant: tenant)
@@ -224,6 +232,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             // The pause and the resume made versions 2 and 3, which are left out.
             #expect(stats.column("version", of: "edits") == [4])
             #expect(stats["usual_ms"]?.integer != nil && stats["trend"] == .null)
+            // In the chart, `·` is a day without runs, and the bar is today.
             let page = await cli.done("job stats a --days 5").output
             for words in ["3, of which 1 failed", "···█", "last: version 4", "nobody is notified"] {
                 #expect(page.contains(words))

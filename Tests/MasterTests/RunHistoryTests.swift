@@ -63,6 +63,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
     }
 
     @Test func `are usually the median of the last good runs`() {
+        // A run that was only marked as successful has no real duration, and does not count.
         var mark = run(.succeeded, on: 50, seconds: 0)
         mark.values.isMarkedOutcome = true
         let others = [mark, run(.failed, on: 51)]
@@ -73,6 +74,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
     }
 
     @Test func `of a day are those of its good runs`() {
+        // Each call adds a run to the same day, and returns the mean of the day's successes.
         var totals = RunTotals(nil)
         func usual(after state: RunState, seconds: Int) -> Int64? {
             totals.add(.ended(run(state, on: 0, seconds: seconds), .finished(state)))
@@ -88,6 +90,8 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
 
 @Suite struct `Two runs` {
     @Test(arguments: [
+        // Numbers, times and ids are ignored, and a blank line is never new. "bad" and "dead" are
+        // words, although they consist of hexadecimal digits.
         ("loaded 9 rows in 3s", "loaded 1,200 rows in 10.25s", false),
         ("2026-12-01T06:00:00Z start", "2027-01-12T16:30:09.120Z start", false),
         ("Mon Nov 30 06:00:00 UTC 2026", "Tue Dec  1 06:00:01 UTC 2026", false),
@@ -116,6 +120,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         old.durationMilliseconds = before
         new.durationMilliseconds = after
         #expect(RunDifference.duration(from: old, to: new)?.after == shown)
+        // A timeout makes any difference notable, but equal durations and lost runs never are.
         new.state = RunView(run(.timedOut, on: 0)).state
         #expect(RunDifference.duration(from: old, to: new) != nil)
         #expect(RunDifference.duration(from: new, to: new) == nil)
@@ -153,6 +158,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
                 count.map { count in LogHitsView { $0.count = count } }
             )
         }
+        // R3 is the second run with a match and fills the page, so R4 and R5 are not searched.
         #expect(tally.found.map(\.run.id.text) == ["R0", "R3"])
         #expect(tally.searched == 4 && tally.unread == 1 && tally.last?.id.text == "R3")
     }

@@ -26,6 +26,7 @@ import Vocabulary
     @Test func `stores what it reads as a secret's file would be read`() async throws {
         try await TestCLI.with { cli in
             let longest = String(repeating: "\u{1}", count: SecretSpec.valueBytes)
+            // A byte order mark and one final line break are removed; all else is kept as it is.
             for (input, stored) in [
                 ("a\n", "a"), ("\u{FEFF}b\r\n", "b"), (" c\n\nd\n\n", " c\n\nd\n"), ("007", "007"),
                 ("sealed:hidden", "sealed:hidden"), ("密码", "密码"), (longest + "\n", longest),
@@ -51,6 +52,7 @@ import Vocabulary
                     == .done
             )
             #expect(await rota("secret add db", given: Array("b".utf8), cli).code == .conflict)
+            // With a description on the command line, the input is not stored as the value.
             let described = await rota(
                 "secret set db description=Bank -q",
                 given: Array("b".utf8),
@@ -80,6 +82,7 @@ import Vocabulary
     @Test(arguments: ["!hunter2", "*hunter2", "&hunter2 x", "@hunter2", "%hunter2"])
     func `does not echo a secret value in a YAML syntax error`(value: String) async throws {
         try await TestCLI.with { cli in
+            // Each value is a syntax error, which may be quoted only in `description`.
             for field in ["value", "secret", "description"] {
                 let text = Array("name: a\nspec:\n  \(field): \(value)\n".utf8)
                 let errors = await rota("apply --check -f -", given: text, cli)
@@ -119,6 +122,7 @@ import Vocabulary
     @Test func `leaves no digest in the store by which a value could be guessed`() async throws {
         try await TestCLI.with { cli in
             let body: Value = ["items": [["kind": "secret", "name": "db", "spec": ["value": "a"]]]]
+            // The third request repeats the second, and so adds no record.
             for key in ["k1", "k2", "k2"] {
                 let answer = try await cli.cluster.ask(
                     "POST",

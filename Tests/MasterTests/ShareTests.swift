@@ -49,12 +49,13 @@ struct `A master's per-caller limits` {
             let key = try await master.cluster.token(tenant: tenant, role: .operator)
             paths[tenant] = ["/compat/dkron/\(key)/v1/jobs", "/ping/\(key)/beat", "/ping/\(uuid)"]
         }
+        // These callers together use up the share of the tenant `shop`.
         for name in ["a", "b", "c", "d"] {
             let caller = Principal(name: name, tenant: "shop", role: .reader)
             master.useUpShare(of: .caller(caller, tenant: "shop"))
         }
         for path in try #require(paths["shop"]) { #expect(await master.status(path) == 429) }
-        // More often than there are places, so each has given its place back.
+        // The nine requests exceed a tenant's eight places, so each must have given its place back.
         for path in try #require(paths["bank"]) {
             for _ in 0..<3 { #expect(await master.status(path) == 200) }
         }
@@ -101,6 +102,7 @@ struct `A master's per-caller limits` {
             "/compat/dkron/\(key)/v1/jobs",
         ]
         for path in paths { #expect(await master.status(path) == 200, "\(path)") }
+        // Probes have a share of their own, which is limited too.
         master.useUpShare(of: .probe(address: "a"))
         #expect(await master.status("/readyz") == 429)
         try await master.cluster.end()

@@ -16,6 +16,7 @@ struct `Signing in` {
             Browser(cluster), try #require(await cluster.master.createFirstUser())
         )
         #expect(await cluster.master.createFirstUser() == nil)
+        // Until the link is accepted, the user has no password, not even an empty one.
         #expect(try await browser.signIn("admin", "").status == 401)
         #expect(try await browser.send("GET", "/").header("location") == "/sign-in")
         #expect(try await browser.send("GET", link).text.contains("Welcome, admin"))
@@ -49,11 +50,13 @@ struct `Signing in` {
     @Test func `is slowed by wrong passwords, and not stopped`() async throws {
         let cluster = try await MasterCluster()
         let browser = try await Browser(cluster, as: ["name": "ada"])
+        // An unknown name is neither echoed as markup nor written to the audit log.
         let stranger = try await browser.signIn("\"><script>")
         #expect(stranger.status == 401 && !stranger.text.contains("<script>"))
         try await requireEventually {
             try await Browser(cluster).signIn("ada", "wrong").header("retry-after") != nil
         }
+        // After the wait, the right password works again, and the form redirects.
         try await requireEventually { try await Browser(cluster).signIn("ada").status == 303 }
         #expect(
             Set(
@@ -80,6 +83,7 @@ struct `Signing in` {
         for (site, origin, status) in cases {
             (browser.headers["Sec-Fetch-Site"], browser.headers["Origin"]) = (site, origin)
             #expect(try await browser.send("POST", "/v1/jobs/a:pause").status == status)
+            // A foreign origin cannot sign in either. A program, which sends none, may.
             if status == 403, origin != nil {
                 #expect(try await browser.signIn("ada").status == 403)
             }
@@ -131,6 +135,7 @@ struct `Signing in` {
         try await requireEventually {
             try await cluster.ask("GET", "/v1/whoami", token: made.text("token")).status == 401
         }
+        // The token has expired, so the feed that it opened must not tell of this job.
         try await cluster.makeJob("secret")
         #expect(try await !feed.value.text.contains("secret"))
         #expect(try await browser.send("GET", "/v1/whoami").status == 401)
@@ -170,6 +175,7 @@ struct `Signing in` {
             )
         }
         #expect(
+            // She may change his role in her own tenant, and does not see his other one.
             try await ada.send("PATCH", "/v1/users/bob?tenant=shop", ["role": "editor"]).document[
                 "roles"
             ] == ["shop": "editor"]

@@ -54,6 +54,7 @@ struct `Single sign-on` {
         let cluster = try await provider.cluster()
         let first = try await browser(cluster, ["preferred_username": "ada", "groups": ["it"]])
         #expect(try await whoami(first)["cluster_role"] == "admin")
+        // The subject is the same, so this sign-in keeps the name and replaces the account's roles.
         let second = try await browser(
             cluster,
             ["preferred_username": "lovelace", "groups": ["ops"]]

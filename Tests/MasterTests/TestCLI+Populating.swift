@@ -61,6 +61,7 @@ extension TestCLI {
             state.withLock { $0.input = Array("a value".utf8) }
             await done(String(line.trimmingPrefix("rota ").prefix { $0 != "<" }))
         }
+        // The example of `job add` has created `hello`. The remaining nouns are not manifests.
         try await makeRuns(1, of: "hello", ending: .failed)
         try await openIncident(.failed, of: "hello", since: cluster.master.context.clock.now)
         let admin = Caller(name: "li", tenant: "default", role: .admin)

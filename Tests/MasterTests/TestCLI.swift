@@ -1,4 +1,4 @@
-// The command line in this process, before the master of a cluster.
+// Runs the command line in this process, against the master of a cluster.
 
 import Documents
 import Platform
@@ -108,6 +108,7 @@ extension TestCLI: CommandTerminal {
 
     func readHidden() -> [UInt8] { read(limit: .max) }
 
+    /// Acts as the user's editor, by applying `State.edit` to the file `arguments[0]`.
     func run(_ line: String, arguments: [String]) throws(SystemError) -> Int32 {
         let files = CommandEnvironment.thisMachine(transport: self).files
         let text = String(decoding: try files.read(arguments[0]), as: UTF8.self)

@@ -31,7 +31,7 @@ struct TestRuns {
         let uid = UID(job["uid"]?.string ?? "")
         let from = try #require(try await cluster.store.cursors(of: [uid])[uid])
         let instants = (1...count).map { from.advanced(by: .milliseconds($0)) }
-        // Nobody may claim what is still to come.
+        // The store refuses future times, so wait for its clock, if it reports one.
         try await requireEventually {
             try await cluster.store.identify().clock.map { instants[count - 1] <= $0 } ?? true
         }

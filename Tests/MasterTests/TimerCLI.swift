@@ -24,6 +24,8 @@ struct TimerCLI {
     }
 
     /// Claims the timers that are due, and ends their runs as `state`; `nil` leaves them open.
+    ///
+    /// `deadline` is how late a first attempt may be.
     @discardableResult
     func runDue(
         as state: RunState?,

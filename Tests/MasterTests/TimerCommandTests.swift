@@ -61,6 +61,9 @@ import Vocabulary
     @Test func `refuse a batch whole, and say which item is wrong`() async throws {
         try await TimerCLI.with { timers async throws in
             let large = Value.string(String(repeating: "x", count: 70_000))
+            // Each row has an invalid item, and the field that its error must name. A timer needs
+            // either `in` or `at`, `not_after` needs `if_exists: replace`, a payload has at most 64
+            // KiB, and a cancel has no `in`.
             let wrong: [(Value, String)] = [
                 (["key": "k"], "in"),
                 (["key": "k", "in": "1s", "at": "2030-01-01T00:00:00Z"], "in"),
@@ -225,9 +228,10 @@ import Vocabulary
                 metrics.contains(#"rota_timers{tenant="default",job="order",state="failed"} 3"#)
             )
             #expect(metrics.contains(#"rota_timer_delay_seconds{tenant="default",job="order"} 0"#))
+            // The cancel reports a conflict because `a` has already started, but still cancels it.
             #expect(await cli.rota("timer cancel order a").code == .conflict)
             #expect(await cli.rota("timer retry order good").code == .conflict)
-            // `b` and `c` are left to retry, because the cancel has dismissed `a`.
+            // Only `b` and `c` are left to retry.
             #expect(await cli.done("timer retry order --state failed").output.contains("2 timers"))
             #expect(await cli.done("audit list").output.contains("timer.retry"))
             #expect(try await timers.runDue(as: .succeeded).count == 2)
@@ -287,6 +291,7 @@ import Vocabulary
             }
             await cli.done("timer set order done --in 0s")
             try await timers.runDue(as: .succeeded)
+            // A timer that is done is not counted; the failed and the waiting one below are.
             #expect(await errors().contains("timers") == false)
             await cli.done("timer set order failed --in 0s")
             try await timers.runDue(as: .failed)
@@ -337,6 +342,7 @@ import Vocabulary
             )
             await cli.done("timer cancel order --state waiting --yes")
             #expect(try await timers.cluster.ask("POST", "/v1/apply", plain).status == 200)
+            // The job no longer accepts timers, and the hint names a setting that enables them.
             #expect(await cli.rota("timer set order b --in 1h").errors.contains("timers.keep"))
             await cli.done("job set order timers.keep=1d")
             await cli.done("timer set order b --in 1h")

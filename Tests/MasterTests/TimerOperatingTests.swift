@@ -1,4 +1,6 @@
-// What people learn of timers where they do not ask for one.
+// How timers appear in commands that are not about timers, such as `why` and `status`.
+//
+// `TimerCLI` creates the job `order`; `timer set order a` sets that job's timer with the key `a`.
 
 import LockLease
 import RotaCLI
@@ -83,6 +85,7 @@ import Vocabulary
             await timers.cli.done("timer set order a --in 1h")
             let summary = try await store.timerSummary()
             #expect(try await store.fullTimerQuotas(in: summary).count == 1)
+            // An unknown field makes the stored tenant unreadable.
             let later = Array(#"{"of_a_later_release": 1}"#.utf8)
             try await store.post(StoredTenant.keys(of: "default").map { .put($0, later) })
             await #expect(throws: Problem.self) { try await store.timerQuota(of: "default") }
@@ -95,6 +98,8 @@ import Vocabulary
     /// The waiting timer has a payload and the parameter `n=x`.
     @Test(
         arguments: [
+            // The timer lacks the new required `day`, `x` is no integer, and a task with its own
+            // `input` cannot take a payload.
             (["parameters": ["n": ["type": "text"], "day": ["type": "text"]]], "parameter day"),
             (["parameters": ["n": ["type": "integer"]]], "parameter n"),
             (["shell": ["command": "cat", "input": "x"]], "payload"),
@@ -126,6 +131,7 @@ import Vocabulary
             let cli = timers.cli
             for key in ["a", "b", "c"] { await cli.done("timer set order \(key) --in 1h") }
             await cli.done("timer cancel order a")
+            // Cancelling a single timer is not audited.
             #expect(await cli.done("audit list").output.contains("timer.cancel") == false)
             await cli.done("timer cancel order --state waiting --yes")
             #expect(await cli.done("audit list").output.contains("timer.cancel"))

@@ -10,6 +10,7 @@ import Vocabulary
     @Test func `has a timer once, even if it ends while the list is read`() async throws {
         try await TimerCLI.with { timers async throws in
             _ = try await timers.batch((0..<60).map { ["key": .string("k\($0)"), "in": "0s"] })
+            // With `nil`, the runs are claimed and left open. Each is then ended during a read.
             let (store, grants) = (timers.cluster.store, try await timers.runDue(as: nil))
             for grant in grants {
                 let success = Completion(
@@ -56,7 +57,8 @@ import Vocabulary
                 #expect(why.contains(line))
             }
             #expect(await cli.done("timer list order").output.contains("HTTP 429"))
-            // `--reason` matches words of a reason in any case, or with `=` the whole reason.
+            // `--reason` matches whole words of a reason in any case, so 42 does not match 429.
+            // With `=`, it must match the whole reason.
             let cases = [
                 "--reason http": ["eu-1", "eu-2", "us-1"], "--reason =exit": [],
                 "--reason 42": ["eu-3"],
@@ -69,11 +71,14 @@ import Vocabulary
             let retry = await cli.done("timer retry order --reason 429 --prefix eu")
             #expect(retry.errors.contains("Selected 2 failed timers"))
             #expect(await keys("--state waiting") == ["eu-1", "eu-2"])
+            // Without `--yes`, the command only says what it would cancel.
             let unconfirmed = await cli.rota("timer cancel order --prefix eu")
             #expect(unconfirmed.errors.contains("2 waiting timers and 1 failed timer"))
             // `--since` alone would select all future timers, so it is refused.
             #expect(await cli.rota("timer cancel order --since 1h --yes").code == .usage)
+            // A list that is cut short says that there are more timers.
             #expect(await cli.done("timer list order --until now -n 1").errors.contains("More"))
+            // An empty prefix would select every timer, so it is refused too.
             #expect(await cli.rota("timer cancel order --prefix= --yes").code == .usage)
             // `eu-1` is waiting since its retry, so this conditional cancellation does nothing.
             _ = try await timers.batch([["key": "eu-1", "op": "cancel", "if_state": "failed"]])
@@ -113,6 +118,7 @@ import Vocabulary
             await cli.done("timer set order a --in 0s --payload [1.50]")
             await cli.done("timer move order a --in 1h")
             #expect(try await timers.runDue(as: .succeeded).isEmpty)
+            // Only a timer that is done can be rerun, and only one that waits can be started.
             #expect(await cli.rota("timer rerun order a").code == .conflict)
             for verb in ["start", "rerun"] {
                 await cli.done("timer \(verb) order a")
@@ -124,6 +130,7 @@ import Vocabulary
                 )
             }
             #expect(await cli.rota("timer start order a").code == .conflict)
+            // Cancelling an unknown key leaves a placeholder, which cannot be rerun.
             #expect(
                 try await timers.cluster.ask("DELETE", TimerCLI.path + "/typo").document["unknown"]
                     == true

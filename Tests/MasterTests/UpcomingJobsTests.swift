@@ -25,9 +25,10 @@ import Vocabulary
         )
         let deadline = SystemClock.monotonic.advanced(by: .seconds(50))
         let now = SystemClock.wall
+        // The first query gets the job from the feed, and does not need the closed replica.
         let before = await index.order(of: "default", after: now, until: deadline)
         #expect(before.jobs == 1 && before.isComplete)
-        // By then its time has passed, and it has to be read again.
+        // Two days later the job's next time has passed, so it must be read from the replica.
         let later = now.advanced(by: .seconds(2 * 86_400))
         let after = await index.order(of: "default", after: later, until: deadline)
         #expect(after.jobs == 1)

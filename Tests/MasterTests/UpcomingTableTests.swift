@@ -53,7 +53,8 @@ import Vocabulary
         table.put("a", due: at(1), hasCalendar: false, terms: terms("attic"))
         table.remove("b")
         #expect(table.names(where: isOfCellar).isEmpty && table.zones.isEmpty)
-        // Terms that came and went are forgotten, and the others are not mixed up.
+        // 200 distinct requirements make the table prune the unused ones and renumber the rest.
+        // Each job must still have its own afterwards.
         for number in 0..<200 {
             table.put("a", due: at(1), hasCalendar: false, terms: terms("\(number)"))
         }
@@ -86,7 +87,7 @@ import Vocabulary
         table.put("b", due: at(20), hasCalendar: true)
         #expect(table.firstOutdated(at: at(9)) == nil)
         #expect(table.firstOutdated(at: at(10)) == "a")
-        // Until somebody has done so.
+        // The same job is returned until it is given a later time.
         #expect(table.firstOutdated(at: at(10)) == "a")
         table.put("a", due: at(70), hasCalendar: false)
         #expect(table.firstOutdated(at: at(10)) == nil)
@@ -97,7 +98,7 @@ import Vocabulary
         #expect(names(table) == ["a"])
     }
 
-    /// Against the plainest way to do it.
+    /// The reference is a dictionary of due times, which is compared after every 50th step.
     @Test func `agree with a sorted list, whatever is put and removed`() {
         var random = SeededGenerator(seed: 7)
         var table = UpcomingTable()

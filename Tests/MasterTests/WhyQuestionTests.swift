@@ -101,6 +101,8 @@ import Vocabulary
         // Releases up to 0.3.0 applied a new jitter to the times before the edit as well.
         for index in job.eras.indices { job.eras[index].keepsDelay = false }
         let timeline = try timeline(of: job)
+        // Under the new jitter, 06:59 would start later. It had passed during the pause, however,
+        // so the question is about 06:59 itself.
         let delayedStart = try #require(timeline.start(scheduledIn: asked...asked))
         #expect(delayedStart > asked)
         #expect(WhyQuestion(asked, at: now, along: timeline).at == asked)
@@ -118,7 +120,9 @@ import Vocabulary
         let (asked, now) = try (at("2026-01-01T06:00:00Z"), at("2026-01-10T00:00:00Z"))
         let timeline = try timeline(of: job)
         let start = try #require(timeline.start(scheduledIn: asked...asked))
-        // The first skip shows that there was no jitter then, and the second that it was the same.
+        // Each row has the beginning of a skip and the time that the question then means. A skip
+        // begins at a start time, so one on the hour shows that there was no jitter then, and one
+        // an hour before `start` shows that the jitter was the same as now.
         for (first, wanted) in [(asked, asked), (start - .seconds(3_600), start)] {
             let skip = SkipRange(
                 from: first,
@@ -222,6 +226,8 @@ import Vocabulary
             through: at("2026-01-01T10:00:00Z"),
             limit: 100
         )
+        // The current half-hourly schedule also applies before the creation at 00:00. The hourly
+        // one applies from then until 06:30, and paused times are included.
         let expected = try [
             "2025-12-31T23:00:00Z", "2025-12-31T23:30:00Z", "2026-01-01T00:00:00Z",
             "2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z", "2026-01-01T03:00:00Z",

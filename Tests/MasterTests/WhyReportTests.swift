@@ -19,6 +19,10 @@ import Vocabulary
         day.advanced(by: .milliseconds(minutes * 60_000 + milliseconds))
     }
 
+    /// The facts at 00:20 about 00:10, without a run or a skip, as modified by `change`.
+    ///
+    /// `before` and `after` are the scheduled times around `at`, and `next` is the one after `now`.
+    /// All times up to `cursor` have been run or skipped.
     private func facts(_ change: (inout WhyFacts) -> Void = { _ in }) -> WhyFacts {
         let spec = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "* * * * *")
         var facts = WhyFacts(
@@ -53,6 +57,7 @@ import Vocabulary
             )
         )
         change(&facts)
+        // Some cases move `now` back, and the cursor must not be ahead of it.
         facts.cursor = facts.cursor.map { min($0, facts.now) }
         return facts
     }
@@ -81,6 +86,7 @@ import Vocabulary
         )
     }
 
+    /// A skip of 00:09, 00:10 and 00:11; a range excludes its `from`.
     private func skip(_ reason: SkipReason, count: Int = 3) -> SkipRange {
         SkipRange(from: at(8), through: at(11), count: count, reason: reason)
     }
@@ -106,6 +112,7 @@ import Vocabulary
         #expect(WhyReport(returned).verdict == .waiting)
         returned.waiting = []
         returned.runs.append(run(.succeeded, attempt: 2, after: 30_000, cause: cause))
+        // The second attempt is the first real start, and it is 30 s late.
         #expect(WhyReport(returned).verdict == .late)
     }
 
@@ -114,6 +121,7 @@ import Vocabulary
             facts.job.spec.startDeadline = .seconds(3_600)
             facts.skip = skip(.misfire)
         }
+        // The next time, 00:11, came long before the deadline of an hour, so it is the cause.
         let text = WhyReport(missed).lines.joined()
         #expect(text.contains("due again at 2026-01-01T00:11:00Z") && !text.contains("deadline"))
     }
@@ -156,6 +164,7 @@ import Vocabulary
         }
         for reason in SkipReason.allCases {
             appendReport("skipped as \(reason.rawValue)") { facts in
+                // Times that a restore has skipped are not counted. Other reasons need a setting.
                 facts.skip = skip(reason, count: reason == .history ? 0 : 3)
                 if reason == .cancelled { facts.skip?.author = "li" }
                 if reason == .limit { facts.job.spec.misfire = .all(limit: 3) }
@@ -299,7 +308,7 @@ import Vocabulary
                             "freeze",
                             "Thu",
                             CivilDate(daysSinceEpoch: 20_454),  // 1 January 2026.
-                            true,
+                            true,  // The day is in the calendar.
                             Reasons.why.dayExcluded()
                         )
                     ]
@@ -419,6 +428,7 @@ import Vocabulary
                 facts.job.spec.flow.pool = "shop"
                 facts.at = at(11)
                 facts.skip = SkipRange(from: at(10), through: at(11), count: 1, reason: .overlap)
+                // The run for 00:10 begins only at 00:11:30, or is still waiting.
                 let earlier = run(.succeeded, after: 90_000)
                 facts.overlappingRun = hasStarted ? earlier : nil
                 let start = PendingStart(

@@ -21,8 +21,10 @@ import Vocabulary
             #expect(await cli.done("job show load").output.contains("disk (window \(id))"))
             #expect(await cli.done("silence list").output.contains(id))
             try await cli.catchUp()
+            // The agenda's `pauses` leave out those of windows.
             #expect(try await cli.get("agenda?filter=extract")["pauses"] == [])
 
+            // Without `--yes`, the command only says what it would do.
             #expect(await cli.rota("window rm \(id)").errors.contains("End window/\(id)"))
             await cli.done("window rm \(id) --yes")
             try await cli.catchUp()

@@ -12,6 +12,7 @@ import Vocabulary
         let client = try await ForeignClient(.xxlJob)
         let form = "appname=商店:a+b&title=Shop&addressType=1&addressList="
         // XXL-JOB reports failure as code 500 and success as 200. "nowhere" is not a URL.
+        // The made-up field `odd` is ignored, which the response reports in `leftOut`.
         #expect(try await client.send("POST /jobgroup/save", form + "nowhere").json["code"] == 500)
         #expect(
             try await client.send("POST /jobgroup/save", form + "http://a:1&odd=1").leftOut == "odd"
@@ -62,6 +63,7 @@ import Vocabulary
         #expect(added.leftOut == "odd")
         let id = added.json.text("content")
         try await client.send("GET /jobinfo/start?id=" + id)
+        // The job is named after its handler and its id. With `nil`, the run stays open.
         for state in [RunState.succeeded, .failed, nil] {
             _ = try await client.cli.makeRuns(1, of: "a-" + id, ending: state)
         }
@@ -73,6 +75,7 @@ import Vocabulary
             // `logStatus=2` selects failed runs, and `start=2` skips the first two rows.
             "jobId=\(id)": [0, 500, 200], "jobId=9": [], "jobGroup=2": [], "logStatus=2": [500],
             "start=2": [200],
+            // `filterTime` is the range `FROM - TO`; only the second one includes today.
             "filterTime=2001-01-01+00:00:00+-+2002-01-01+00:00:00": [],
             "filterTime=2001-01-01+00:00:00+-+2100-01-01+00:00:00": [0, 500, 200],
         ]
@@ -110,6 +113,7 @@ import Vocabulary
             ["executor": ["app": "shop", "handler": "sweep", "id": 7]]
         )
         let token = try await cluster.token(tenant: "default", role: .operator)
+        // The list has only the executor's job, and the size of the others does not make it fail.
         let answer = try await cluster.ask("POST", "/compat/xxl-job/\(token)/jobinfo/pageList")
         #expect(answer.document["recordsTotal"] == 1, "\(answer.document)")
         try await cluster.end()

@@ -22,17 +22,20 @@ import Vocabulary
         }
         var manager = ZoneManager(zones)
         let start = MonotonicInstant(sinceBoot: .seconds(10))
+        /// Reports `release` as installed at the given time; returns whether it is now adopted.
         func switchesTo(_ release: String, _ milliseconds: Int) -> Bool {
             manager.update(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
         }
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
         #expect(!switchesTo("2025a", 0))
         isNew.withLock { $0 = true }
+        // The new release is first seen at 1 s, and so takes effect at 4 s.
         #expect(!switchesTo("2025b", 1_000) && !switchesTo("2025b", 3_999))
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
         #expect(switchesTo("2025b", 4_000))
         #expect(try next(zones) == "2026-01-02T00:00:00Z")
-        // The three seconds start again if the files vanish briefly or the release changes.
+        // 2025b is in use already. 2025c is first seen at 9.5 s, but its files vanish at 12 s
+        // ("unknown"), so its three seconds start again at 12.6 s.
         #expect(
             !switchesTo("2025b", 9_000) && !switchesTo("2025c", 9_500)
                 && !switchesTo("unknown", 12_000)

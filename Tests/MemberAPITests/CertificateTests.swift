@@ -49,7 +49,7 @@ import Vocabulary
 
     private func day(_ number: Int) -> Instant { start.advanced(by: .seconds(number * 86_400)) }
 
-    /// Refreshes with a master at hand; answers whether the certificate is a new one.
+    /// Refreshes `node` with a reachable master, and returns whether its certificate changed.
     @discardableResult
     private func renews(_ node: CertificateManager, onDay number: Int = 0) async throws -> Bool {
         let (former, now) = (node.certificate, day(number))
@@ -58,7 +58,9 @@ import Vocabulary
         return node.certificate != former
     }
 
-    /// What a member that trusts as `caller` does gets back from one that shows `shown`.
+    /// Whether `caller` gets `text` back from a server with the certificate of `shown`.
+    ///
+    /// If `shown` is `nil`, the server does not use TLS.
     private func echo(
         _ text: String = "hi",
         from caller: CertificateManager,
@@ -93,6 +95,7 @@ import Vocabulary
         )
         try await renews(elsewhere)
         try await renews(old, onDay: -91)
+        // `caller` has already read the old authority, and so does not trust this new one.
         try replaceAuthority()
         try await renews(stranger)
         for shown in [elsewhere, old, stranger, nil] {
@@ -106,7 +109,7 @@ import Vocabulary
         #expect(try await renews(node))
         #expect(try await !renews(node, onDay: 29))
         #expect(try await renews(node, onDay: 31))
-        // The clock has jumped back, the host has moved, the authority was replaced.
+        // In turn: the clock has jumped back, the host has moved, and the authority was replaced.
         #expect(try await renews(node, onDay: 0))
         #expect(try await renews(manager(hosts: ["10.0.0.2"])))
         try replaceAuthority()
@@ -133,6 +136,7 @@ import Vocabulary
             $0.authorityFile = first.file("ca.pem")
             $0.ownFiles = (first.file("server.pem"), first.file("server.key"))
         }
+        // The new certificate does not match the old key, so the node keeps using the old pair.
         try FileStore.move(second.file("server.pem"), over: first.file("server.pem"))
         await #expect(throws: MemberError.self) { try await node.refresh(at: start, nobody) }
         #expect(try await echo(from: node, to: node))

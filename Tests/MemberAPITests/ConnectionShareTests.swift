@@ -28,7 +28,9 @@ private final class ShortStream: HTTPBodyStream {
     func cancel() {}
 }
 
-/// A member of 64 connections: 32 for open answers, 16 for a tenant and 8 for a caller.
+/// A member with 64 connections, of which 32 may hold responses that stay open.
+///
+/// A tenant may take half of those (16), and a caller half of its tenant's (8).
 private final class Site: Sendable {
     let polls = Atomic(0)
     let waits = Mutex<[HTTPRequest]>([])
@@ -104,6 +106,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         #expect(granted == [8, 4, 2, 1, 1, 0])
         // Another tenant gets half of the 16 that are still free, and its caller half of those.
         #expect(await site.countResponses("/feed", as: reader("li", of: "bank"), times: 20) == 4)
+        // A caller with a cluster role has a share apart from the tenants.
         #expect(await site.countResponses("/feed", as: reader("root", of: "*")) == 1)
         #expect(await site.countResponses("/feed", as: member, times: 40) == 40)
         #expect(await site.countResponses("/healthz", as: reader("a")) == 1)
@@ -121,6 +124,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         #expect(await site.countResponses("/plain", as: reader("a"), times: 20) == 20)
     }
 
+    /// The caller's share is 8, so winning 8 of 9 again shows that all were released.
     @Test func `come back when an answer ends, fails, is cancelled or is dropped`() async throws {
         for path in ["/feed", "/broken"] {
             #expect(await site.countResponses(path, as: reader("a"), times: 9) == 8)
@@ -141,6 +145,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
 
     @Test func `cannot be taken from a tenant by naming it`() async {
         #expect(await site.countResponses("/feed", as: reader("a"), times: 8) == 8)
+        // The request counts against the caller's own full share, and not against `bank`.
         #expect(await site.countResponses("/own", [("tenant", "bank")], as: reader("a")) == 0)
     }
 
@@ -148,6 +153,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         // Relays get 8 of the 64 connections: up to 4 for a tenant, and 2 for one run.
         #expect(await site.countResponses("/log/A", [("wait", "1")], as: member, times: 9) == 2)
         #expect(await site.countResponses("/log/B", [("wait", "1")], as: member) == 1)
+        // A member's read that does not wait is not limited.
         #expect(await site.countResponses("/log/A", as: member, times: 9) == 9)
     }
 

@@ -80,6 +80,7 @@ import Vocabulary
         let transcript = await text(body, chunks: 2)
         #expect(transcript.contains("\"type\":\"reset\""))
         #expect(transcript.hasSuffix("(end)"))
+        // A new watcher that starts before the retained history is refused at once.
         await #expect(throws: FeedError.self) {
             _ = try await FeedBody.open(feed, since: .zero, form: .lines)
         }
@@ -126,6 +127,7 @@ import Vocabulary
     }
 
     @Test func `copying a record's JSON gives the same as parsing and writing it`() throws {
+        // The bodies include valid, unusual and malformed JSON. An event must stay on one line.
         let bodies = [
             #"{"spec":{"shell":"true"}}"#, #"{"pause":{"until":"x"},"spec":{"a":[1,-2.5e3,null]}}"#,
             #"{"sealed":"c2VhbA","set":"shop","spec":{}}"#,

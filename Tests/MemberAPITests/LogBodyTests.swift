@@ -58,6 +58,7 @@ import Vocabulary
 
                 """
         )
+        // For segments the limit counts both streams, so "a\nb\n" uses it up and nothing is sent.
         #expect(
             try await text(.segments, streams: .err, limit: 4).hasPrefix(
                 #"{"complete":true,"end":8,"next":4}"#
@@ -104,7 +105,8 @@ import Vocabulary
         var bytes: [UInt8] = []
         while let piece = try await body.next() { bytes += piece }
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
-        // Two lines of standard error, and the record that ends the response.
+        // Two lines of standard error (9 and 12 bytes) fit the limit of 30, but a third does not.
+        // The last line is the record that ends the response.
         #expect(lines.count == 3)
         #expect(lines[1].contains("number 1000"))
         // A reader that continues at the `next` offset misses nothing.
@@ -137,6 +139,7 @@ import Vocabulary
     }
 
     @Test func `plain text is the very bytes that were printed`() async throws {
+        // "café" in Latin-1, which is not valid UTF-8. An open line has no newline.
         let latin = LogLine(stream: .out, at: .epoch, text: [0x63, 0x61, 0x66, 0xE9])
         let last = LogLine(stream: .out, at: .epoch, text: Array("end".utf8), isOpen: true)
         try await writeLog([latin, last])
@@ -144,11 +147,14 @@ import Vocabulary
         #expect(try await body.next() == [0x63, 0x61, 0x66, 0xE9, 0x0A] + Array("end".utf8))
         #expect(try await text(.plain).hasSuffix("\nend"))
         let lines = try await text(.lines).split(separator: "\n")
+        // `b` has the bytes in Base64, and is present only if the text is not UTF-8.
         #expect(lines[0].contains(#""b":"Y2Fm6Q==""#) && !lines[0].contains("open"))
         #expect(lines[1].contains(#""open":true"#) && !lines[1].contains(#""b":"#))
     }
 
-    /// As release 0.1.0 reads pages: each line has a byte more than its text.
+    /// Reads pages as release 0.1.0 does, which assumes that a newline follows every line.
+    ///
+    /// `l` is a line's text and `o` its offset. With that extra byte, no lines may overlap.
     @Test func `members of the first release can read lines without a newline`() async throws {
         func piece(_ text: String) -> LogLine {
             LogLine(stream: .out, at: .epoch, text: Array(text.utf8), isOpen: true)
@@ -182,6 +188,8 @@ import Vocabulary
         func piece(_ text: String, _ stream: LogStream = .out) -> LogLine {
             LogLine(stream: stream, at: .epoch, text: Array(text.utf8), isOpen: true)
         }
+        // Standard output has one line, "a needle, a needle needle", in three pieces. The hit is
+        // the piece in which the first match ends.
         try await writeLog([
             piece("a need"), piece("x", .err), piece("le, a needle"), .out(" needle"),
         ])

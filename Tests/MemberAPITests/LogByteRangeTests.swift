@@ -39,6 +39,7 @@ import Vocabulary
         func bytes(_ range: LogByteRange) -> Range<Int64>? {
             range.bytes(end: 30, missing: missing)
         }
+        // A range that begins before the gap stops at it; one that begins in it starts after it.
         #expect(bytes(.from(0, through: nil)) == 0..<10)
         #expect(bytes(.from(5, through: 14)) == 5..<10)
         #expect(bytes(.from(10, through: nil)) == 20..<30)

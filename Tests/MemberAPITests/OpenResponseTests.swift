@@ -63,6 +63,7 @@ private final class Registry: Sendable {
     }
 
     @Test func `ends on revocation while idle: a feed cleanly, a log with an error`() async throws {
+        // A feed has no end, so it can simply stop; a log that stopped would look complete.
         let feed = HeldStream(isEndless: true)
         let log = HeldStream()
         let feedBody = try await body(of: feed)
@@ -128,6 +129,7 @@ private final class Registry: Sendable {
             defer { answered.open() }
             return await router.respond(request).status
         }
+        // The 401 is sent while the handler still waits; only then does it return its stream.
         await eventually("it is answered") { answered.isOpen }
         done.open()
         #expect(await asking.value == 401)

@@ -53,6 +53,7 @@ import Vocabulary
         #expect(noted(whole, from: 0) == whole)
     }
 
+    /// Two nodes have copies of the lengths `ends`; only the longer one may be complete.
     @Test(arguments: [[2, 9], [9, 2]] as [[Int64]], [true, false])
     func `is read where most of it has arrived`(ends: [Int64], isComplete: Bool) async throws {
         #expect(

@@ -5,6 +5,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `Routing` {
+    /// A router that takes every caller for `principal`, and knows only the tenant `Old One`.
     private func router(_ routes: [Route], as principal: Principal) -> Router {
         // The last closure finishes each response; here it returns the response unchanged.
         Router(
@@ -40,6 +41,7 @@ import Vocabulary
         #expect(await status("GET", "/v1/jobs/a", as: reader) == 200)
         #expect(await status("POST", "/v1/jobs/a:pause", as: reader) == 403)
         #expect(await status("POST", "/v1/jobs/a:pause", as: editor) == 200)
+        // A `.cluster` route is for the members of the cluster.
         #expect(await status("GET", "/v1/runs/R/log", as: editor) == 403)
         #expect(await status("GET", "/v1/runs/R/log", as: member) == 200)
     }
@@ -99,11 +101,13 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has a pattern, a path, and the captures, or `nil` if they do not match.
             ("/v1/jobs/{name}", "/v1/jobs/etl%2Forders", ["name": "etl/orders"]),
             ("/v1/jobs/{name}:pause", "/v1/jobs/a:pause", ["name": "a"]),
             ("/v1/jobs/{name}:pause", "/v1/jobs/a", nil),
             ("/v1/jobs/{name}", "/v1/jobs/a:pause", nil),
             ("/v1/jobs/{name}", "/v1/jobs/a/b", nil),
+            // A malformed escape, and an escape that is not UTF-8.
             ("/v1/jobs/{name}", "/v1/jobs/%zz", nil),
             ("/v1/jobs/{name}", "/v1/jobs/%ff", nil),
         ] as [(String, String, [String: String]?)]

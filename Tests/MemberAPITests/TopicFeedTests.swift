@@ -105,6 +105,7 @@ import Vocabulary
         let start = FeedPosition(list: .zero)
         let body = TopicBody(topics, tenants: nil, from: start, form: .lines)
         _ = await body.next()  // The opening bookmark.
+        // A part that ends as broken must end the whole stream.
         body.follow { .broken }
         #expect(await body.next() == nil)
     }
@@ -118,6 +119,7 @@ import Vocabulary
         )
         let events = try await follow("nodes", members: [node]) { summaries($0).count == 1 }
         #expect(summaries(events) == ["node n1 alive"])
+        // A node is reported when it is new, when it changes, and without a view when it is gone.
         var changes = NodeChanges(showing: TagFilter(for: .anonymous))
         #expect(changes.next([node]).count == 1)
         #expect(changes.next([node]).isEmpty)
@@ -129,6 +131,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each row has a tenant, the app tags that it sees, and its view of `rota.tenants`.
             ("shop", ["app.shop:cart", "gone.shop:old"], "shop"),
             ("shop/eu", ["app.shop/eu:cart"], ""),
             ("default", ["app.mail", "gone.fax"], "default"),
@@ -187,6 +190,7 @@ import Vocabulary
             version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive),
             release: "0.1.0"
         )
+        // Release 0.1.0 does not report run events, so the topic `runs` would be incomplete.
         let refused = await #expect(throws: Problem.self) {
             try await follow("runs", members: [node]) { _ in true }
         }

@@ -24,6 +24,7 @@ import Vocabulary
         func update(offset number: Int64?) -> ClockWatch.Update? {
             watch.update(among: number.map { ms($0, $0) } ?? [])
         }
+        // The offset must exceed 250 ms, in either direction.
         #expect(update(offset: nil) == nil && update(offset: 250) == nil)
         #expect(update(offset: -300) == .off(.milliseconds(-300)))
         // The warning is given only once while the clock stays off.
@@ -33,7 +34,7 @@ import Vocabulary
         #expect(update(offset: 400) == .back(.milliseconds(400)) && !watch.isExcluded)
         #expect(update(offset: 0) == nil)
         #expect(update(offset: -2_000) == .out(.milliseconds(-2_000)))
-        // Alone, it is as right as can be.
+        // Without peers, its own clock counts as correct.
         #expect(update(offset: nil) == .back(.zero))
     }
 
@@ -42,7 +43,8 @@ import Vocabulary
             var watch = ClockWatch()
             return watch.update(among: others)
         }
-        // An hour behind, between one that is right and one that is a day behind.
+        // This clock is an hour behind, a second is right, and a third is a day behind this one.
+        // It is the median itself, so its offset is zero.
         #expect(firstUpdate(ms(3_600_000, -86_400_000)) == .split(.zero))
         // The same three clocks, as the one that is right sees them.
         #expect(firstUpdate(ms(-3_600_000, -90_000_000)) == .split(.milliseconds(-3_600_000)))
@@ -54,6 +56,7 @@ import Vocabulary
         var watch = ClockWatch()
         #expect(watch.update(among: ms(3_600_000, -86_400_000)) != nil && watch.isExcluded)
         #expect(watch.isSplit)
+        // Once a second clock agrees with this one, the two are a majority.
         #expect(watch.update(among: ms(20, -86_400_000)) == .back(.zero) && !watch.isExcluded)
         #expect(!watch.isSplit)
     }

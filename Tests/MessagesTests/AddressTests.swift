@@ -41,6 +41,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A message cannot choose these hosts: `{{to}}` is only in the user name, path or query,
+        // and `{{secret}}` and `{{tenant}}` are the same for every message.
         ("https://{{to}}:{{secret}}@chat.example/{{to}}", "s", "https://b:s@chat.example/b"),
         ("https://{{secret}}.{{tenant}}.example?to={{to}}", "s", "https://s.acme.example?to=b"),
     ])

@@ -53,8 +53,10 @@ extension AlertMachine {
     fileprivate mutating func rounds(atMost limit: Int = 100) -> [[Message]] {
         let now = start.advanced(by: .seconds(60))
         var rounds: [[Message]] = []
+        // The closures give every time zone the offset 0.
         while rounds.count < limit, hasDueMessages(at: now, offset: { _, _ in 0 }) {
             rounds.append(takeMessages(at: now, silences: []) { _, _ in 0 })
+            // Simulate a change of notifier: only the stored incidents and the rules survive.
             let known = rules
             self = Self(incidents.values.compactMap { Incident($0.value) })
             rules = known
@@ -113,6 +115,7 @@ extension AlertMachine {
         // The first failures were taken above. The repetitions of `shop` exceed its budget for one
         // call, so they take several, and `bank` does not wait for them.
         let portions = (0..<4).map { _ in alerts.takeChanges() }
+        // An incident counts as over 1,000 bytes, so fewer than 150 fit into the 128 KiB.
         #expect(portions[0].count < 150 && portions[0].contains { $0.tenant == "bank" })
         // Each of the 301 jobs has one incident, with both of its failures.
         #expect(portions.joined().map { $0.incident?.count } == Array(repeating: 2, count: 301))

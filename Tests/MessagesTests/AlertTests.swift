@@ -55,8 +55,10 @@ extension AlertMachine {
         rules = MessagesTests.rules(policy)
     }
 
-    /// The recipients of an alert (`ada`) and of its recovery (`ada ok`), each time from stored
-    /// state.
+    /// Ends `runs`, and returns the recipients of the alerts (`ada`) and recoveries (`ada ok`) due.
+    ///
+    /// The machine is first rebuilt from its stored incidents, as after a change of notifier. The
+    /// time zone offset is one hour.
     fileprivate mutating func recipients(
         atSecond second: Int,
         after runs: RunRecord...,
@@ -121,6 +123,7 @@ extension AlertMachine {
         successor.rules = alerts.rules
         for each in runs { successor.ended(each, of: plainJob) }
         #expect(successor.open == alerts.open)
+        // There are still two incidents, each with one failure.
         #expect(successor.incidents.values.map(\.count) == [1, 1])
         #expect(successor.recipients(atSecond: 5) == ["ada", "ada ok", "ada"])
         successor.ended(run(.succeeded, 6), of: plainJob)
@@ -138,6 +141,7 @@ extension AlertMachine {
         )
         alerts.handleStart(other)
         #expect(alerts.recipients(atSecond: 61) == ["ada"])
+        // The first start was claimed before the skip; only one claimed after it is a recovery.
         other.claimedAt = at(120)
         alerts.handleStart(other)
         #expect(alerts.recipients(atSecond: 121) == ["ada ok"])
@@ -289,6 +293,7 @@ extension AlertMachine {
         var queue = ChannelQueue()
         queue.messages = [message()]
         _ = queue.start(channel(.mail), at: start)
+        // The message is in flight, so it ends as withdrawn only when its attempt has ended.
         #expect(queue.withdraw([message().id]) == [])
         let ended = queue.finish(Attempt(.unknown, ""), of: .mail, at: start)
         #expect(ended.map(\.state) == [.withdrawn] && !ended[0].needsResend(in: "R2"))

@@ -40,6 +40,7 @@ private func machine(_ policy: [String: Value], owner: String = "ada@x.example")
 
 extension AlertMachine {
     fileprivate mutating func messagesSent(atMinute minute: Int) -> [Message] {
+        // The closure gives the offset of a time zone, which is always UTC in these tests.
         takeMessages(at: at(minute: minute), silences: []) { _, _ in 0 }
     }
 }
@@ -47,6 +48,8 @@ extension AlertMachine {
 @Suite struct `The audience of a job` {
     @Test(
         arguments: [
+            // Each row has fields of the policy, and whether it applies to the failure of
+            // `billing/close`, whose owner is `Ada` and whose only label is `Nightly`.
             ([:], true), (["jobs": "billing/*"], true), (["jobs": "billing"], false),
             (["owner": "Ada"], true), (["owner": "ada"], false),
             (["labels": "Nightly"], true), (["labels": ["Nightly", "db"]], false),
@@ -63,6 +66,8 @@ extension AlertMachine {
     }
 
     @Test func `adds up the waits of an escalation`() {
+        // The policy's own `after` counts failures in a row. Its first level is the chat `ops`,
+        // which needs no recipient; the others follow after 15 and 15 + 30 minutes.
         let audience = rules(["escalate": escalationLevels, "after": 2]).audience(
             of: job,
             owner: "ada@x.example",
@@ -90,6 +95,7 @@ extension AlertMachine {
     @Test(arguments: [
         // The quiet hours, and the minutes after noon of the alerts still to come. Quiet hours
         // postpone an alert, and the waits of 15 and 30 minutes each count from the previous one.
+        // The first alert has been sent at noon, except in the last row, where noon is quiet.
         ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
     ])
     func `are sent at their planned times`(quiet: String, minutes: [Int]) throws {
@@ -114,6 +120,7 @@ extension AlertMachine {
     @Test func `are found again, also one that was given up`() throws {
         var machine = machine(["escalate": escalationLevels])
         let sent = (0...20).flatMap { machine.messagesSent(atMinute: $0) }
+        // The first alert at noon, and the first escalation 15 minutes later.
         try #require(sent.count == 2)
         machine.handleUndelivered(sent[0], at: at(minute: 20))
         let incident = try #require(machine.incidents.values.first)

@@ -69,7 +69,9 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
     ///
     /// `-` is a body that does not matter. The status of `sendmail` is its exit code, of which 75
     /// is `EX_TEMPFAIL`. `later` is for codes that mean busy or rate-limited, and `unknown` for a
-    /// successful status with a body that is not in the provider's format.
+    /// successful status with a body that is not in the provider's format. Feishu's 9499 means
+    /// busy only with the message "too many request". A `webhook` accepts any body, and the codes
+    /// of `http` come from the channel's settings in the test.
     @Test(
         arguments: """
             mail sent 250 queued
@@ -143,6 +145,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         #expect(tries.map(\.outcome) == [.refused, .refused, .later, .later, .later])
         #expect(tries[3].pause == .seconds(7))
         #expect(
+            // Both secrets are masked in the recorded response, and in the request as it is shown.
             !(tries[0].response + way.masked.request(message(), at: start).text).contains("hunter")
         )
     }
@@ -155,6 +158,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
     @Test(arguments: [Markup.plain, .markdown, .slack, .telegram])
     func `truncate the output first, and never the link`(_ markup: Markup) {
         var document = MessageDocument(title: "FAILED backup", text: "disk full")
+        // `code` is the run's output, of which the end is kept. The unsafe link is dropped.
         (document.code, document.links) = (
             String(repeating: "失<👩‍🔧", count: 900) + "end",
             [.init("Run", "https://rota/r"), .init("No", "javascript:1")]

@@ -153,6 +153,7 @@ import Vocabulary
         #expect(runSequence.open == [])
     }
 
+    /// With `.unrecorded`, as from a 0.2.0 member, the state of the other shards is not reported.
     @Test func `is restored only by the failed shard, unless the store says more`() {
         var runSequence = RunSequence()
         runSequence.end(runSequence.run(.failed, fence: 1, instant: 0, part: 1), .unrecorded)

@@ -45,6 +45,7 @@ import Vocabulary
     func `of a sender may have a name`(written: String, header: String) {
         let lines = headers(from: written)
         #expect(lines.first == "From: \(header)")
+        // The message ID ends with the sender's domain, without the rest of the mailbox.
         #expect(lines.contains { $0.hasPrefix("Message-ID: <") && $0.hasSuffix("@x.example>") })
     }
 

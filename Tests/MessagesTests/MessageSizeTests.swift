@@ -43,6 +43,7 @@ import Vocabulary
 
     @Test func `adds up over the rows`() {
         var task = MessageTask(channel: "ops", template: ["text": text(1)])
+        // Each row has its own recipient, and so makes one message of about 4 KiB.
         task.recipients = ["{{row.n}}"]
         #expect(outcome(task, rows: 20, limit: 100 << 10) == "20")
         #expect(outcome(task, rows: 30, limit: 100 << 10).contains("exceed 100KB"))

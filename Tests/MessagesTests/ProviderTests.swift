@@ -144,6 +144,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
             .webhookSignature(id: "m", at: start, body: []).split(separator: " ").map(String.init)
     }
 
+    /// The signature of `ID.TIMESTAMP.BODY`, for the id `m`, the time `start` and an empty body.
     private func signature(by key: [UInt8]) -> String {
         "v1," + Base64.text(Hashing.hmacSHA256(Array("m.1700000000.".utf8), key: key))
     }
@@ -158,6 +159,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
     }
 
     @Test func `is signed once if a secret has only one interpretation`() {
+        // A secret with both the prefix and its padding is read only as base64.
         #expect(signatures(by: "whsec_c2l4dGVlbiBieXRlcyEhIQ==") == [signature(by: Self.key)])
         // None of these can be decoded as base64.
         for secret in ["open-sesame", "abcde", "ab=c", "=="] {
@@ -193,6 +195,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
     @Test func `has no underscore or tilde that a chat would read as markup`() throws {
         var note = message("~~__init__.py of load_2_eu_")
         note.document.links = [.init("Run", "https://rota.example/a_b")]
+        // Markup becomes full-width, except a single `_` inside a word, and the URL of a link.
         let shown = ["～～＿＿init＿＿.py of load_2_eu＿", "[Run](https://rota.example/a_b)"]
         #expect(
             try body(.wecom, note).text(at: "markdown.content") == shown.joined(separator: "\n")
@@ -200,6 +203,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(
             try body(.dingtalk, note).text(at: "markdown.text") == shown.joined(separator: "\n\n")
         )
+        // Feishu is sent plain text, which needs no replacement.
         #expect(try body(.feishu, note).text(at: "content.text")?.hasPrefix("~~__init__") == true)
     }
 }

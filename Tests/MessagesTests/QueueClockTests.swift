@@ -6,7 +6,9 @@ import Vocabulary
 @Suite struct `Queues under a wrong clock` {
     private let dayBefore = start.advanced(by: .seconds(-86_400))
 
-    /// A queue whose only message was put off at `start`.
+    /// A queue whose only message is to be retried after an attempt at `start`.
+    ///
+    /// `pause` is how long the provider has asked it to wait, if at all.
     private func putOff(for pause: Duration?) -> ChannelQueue {
         var queue = ChannelQueue()
         queue.messages = [message()]
@@ -20,6 +22,7 @@ import Vocabulary
     @Test func `send a new message at once, whatever time its poster had`() {
         var queue = ChannelQueue()
         queue.messages = [message()]
+        // The message was posted by a member whose clock is ten minutes ahead of this one.
         #expect(queue.start(channel(.mail), at: start.advanced(by: .seconds(-600))) != nil)
     }
 

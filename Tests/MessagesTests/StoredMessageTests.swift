@@ -51,11 +51,13 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         func rewritten(_ stored: String) throws -> String {
             text(Message(try parsed(stored), document: .null).value)
         }
+        // Invalid or missing fields get their defaults, and unknown fields are dropped.
         let least = #"{"created":"1970-01-01T00:00:00Z","state":"unknown","tries":0}"#
         let odd = #"""
             {"id":1,"to":null,"created":"x","state":"new","tries":"2","test":1,"more":1}
             """#
         for stored in [least, odd, "{}", "null", "[]"] { #expect(try rewritten(stored) == least) }
+        // A null alert gets default fields, and an invalid `due` becomes the creation time.
         let waiting = #"""
             {"alert":null,"created":"1970-01-01T00:00:01Z","due":2,"state":"waiting"}
             """#
@@ -121,6 +123,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(delivery.message.id == "m" && delivery.message.document.title == "t")
         #expect(text(delivery.value) == stored)
         #expect(MessageDelivery(value.with(["channel": ["type": "pigeon"]])) == nil)
+        // The key `message` must be present, but any value of it can be read.
         #expect(MessageDelivery(["channel": ["type": "webhook"]]) == nil)
         #expect(MessageDelivery(["channel": ["type": "webhook"], "message": .null]) != nil)
     }
@@ -179,6 +182,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             #expect(Incident(least.with(change)) == nil)
         }
         #expect(Incident(.null) == nil)
+        // Invalid values are dropped or get defaults, and a missing time becomes `since`.
         let odd = least.with([
             "facts": ["a": 1, "b": "c"], "labels": "l", "count": "2", "closed": 2, "more": 1,
             "policies": ["p": .null, "q": ["levels": 2]], "told": [1], "untold": [["at": 1]],

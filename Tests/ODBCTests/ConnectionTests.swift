@@ -43,6 +43,7 @@ import Testing
         #expect(names == [.text(evil, isTruncated: false), .null, .text("", isTruncated: false)])
     }
 
+    /// The id is given once as a literal and once as a bound parameter.
     @Test(arguments: [("1", []), ("?", ["1"])] as [(String, [String?])])
     func `returns no rows from a change that matches none`(id: String, values: [String?]) throws {
         let database = try TestDatabase(.postgres)
@@ -66,6 +67,7 @@ import Testing
             try connection.rollBack()
             try connection.statement().run("INSERT INTO t VALUES (2)")
             try connection.commit()
+            // The connection closes at the end of this block, without committing this row.
             try connection.statement().run("INSERT INTO t VALUES (3)")
         }
         let statement = try database.connect().statement()
@@ -111,6 +113,7 @@ import Testing
         }
         #expect(error?.work == "running `SELECT * FROM nowhere_at_all`")
         #expect(error?.description.contains("nowhere_at_all") == true)
+        // The message has no prefix in brackets, as ODBC drivers add to name themselves.
         #expect(error?.description.contains("[") == false)
         if kind == .postgres { #expect(error?.state == "42P01") }  // undefined_table
     }
@@ -157,5 +160,7 @@ import Testing
 
 extension ODBCError {
     /// Whether the statement was cancelled, by this process or by an administrator.
+    ///
+    /// HY008 is ODBC's state for a cancelled operation, and 57014 is PostgreSQL's.
     fileprivate var isCancelled: Bool { ["HY008", "57014"].contains(state) }
 }

@@ -177,6 +177,7 @@ import Vocabulary
         #expect(refusals.allSatisfy { $0.contains("a token of the app billing") }, "\(refusals)")
     }
 
+    /// The job has a `billing/` name but runs in `hr`; the token may pause it, but not redirect it.
     @Test func `cannot feed another app through a job that has its name`() async throws {
         try await shop.makeJob("billing/y", ["worker": ["app": "hr", "handler": "count"]])
         #expect(
@@ -195,6 +196,7 @@ import Vocabulary
         #expect(await refusalOfDeclaring([name: [:]]) == "")
         #expect(await refusalOfPatching(name, granted, as: .editor) == "")
         #expect(await refusalOfDeclaring([name: granted]) == "")
+        // The editor requires `payroll` to succeed; the app may not accept any end instead.
         let loosened: Value = ["after": ["payroll": "ended"]]
         #expect(
             await refusalOfDeclaring([name: granted.with(loosened.object ?? [:])]).contains(

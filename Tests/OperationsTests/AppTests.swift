@@ -57,6 +57,7 @@ import Vocabulary
             ["close": ["schedule": "0 4 * * *", "timeout": "2m"]],
             build: 2
         )
+        // The timeout follows the code, but the operator's schedule and pause are kept.
         #expect(answer["results"] == [["name": "close", "action": "update", "kept": ["schedule"]]])
         #expect(try await spec("close").schedule == "0 3 * * *")
         #expect(try await spec("close").timeout == .seconds(120))
@@ -77,6 +78,7 @@ import Vocabulary
         let both: [String: Value] = ["a": ["schedule": "@daily"], "b": ["schedule": "@daily"]]
         try await declare(both)
         _ = try await shop.operations.jobs.remove("b", expecting: .anything, as: .editor)
+        // Build 2 drops `a`, and still names the deleted `b`. Build 3 names both again.
         try await declare(["b": ["schedule": "@daily"]], build: 2)
         #expect(try await shop.pause(of: "a")?.reason == "the code of billing no longer names it")
         try await declare(both, build: 3)

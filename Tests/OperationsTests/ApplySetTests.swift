@@ -8,7 +8,7 @@ import Testing
 import Vocabulary
 
 extension ManifestKind {
-    /// The manifest of an object that needs no other, but for a policy's channel of its name.
+    /// Returns a minimal manifest; only a policy needs another object, the channel called `name`.
     func sample(_ name: String) -> Value {
         let spec: Value =
             switch self {
@@ -89,6 +89,7 @@ extension ManifestKind {
             uid: Editor.newUID(),
             change: .put(body: body, policy: ClaimPolicy(job))
         )
+        // Committing directly to the store bypasses this master's replica.
         _ = try await fixture.store.commit([edit], id: RequestID("r"), author: "ada")
         try await apply([self.job("kept")], SetAssignment("shop"), pruning: [.job])
         #expect(await set(of: .job, "late") == "gone")
@@ -104,6 +105,7 @@ extension ManifestKind {
         #expect(
             try await apply(all("a"), SetAssignment("shop")).allSatisfy { $0.action == .unchanged }
         )
+        // Taking over without naming a set removes the objects from theirs, restoring their bodies.
         try await apply(all("a"), SetAssignment(takesOver: true))
         for (kind, body) in zip(Self.kinds, before) {
             #expect(await record(kind, "a")?.body == body)
@@ -128,6 +130,7 @@ extension ManifestKind {
             try await apply([marked], SetAssignment("shop"))
         }
         #expect(problem?.errors.map(\.pointer) == ["#/items/0/set"])
+        // "A b" is not a valid name for a set.
         await #expect(throws: Problem.self) { try await apply([job("a").with(["set": "A b"])]) }
         try await apply([marked])
         #expect(await set(of: .job, "a") == "bank")
@@ -188,6 +191,7 @@ extension ManifestKind {
         #expect(problem?.detail == "The policy ops uses the channel ops. Nothing was deleted.")
     }
 
+    /// Neither an empty list nor a tenant's manifest leaves any object in the set.
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])
     func `refuses a prune that would empty it`(manifests: [Value]) async throws {
         try await apply([job("a")], SetAssignment("shop"))
@@ -207,6 +211,7 @@ extension ManifestKind {
             try await apply([job("b")], SetAssignment("shop"))
         }
         #expect(problem?.hint == "Update n2 first")
+        // A job that is already in the set can still be edited, and removed from the set.
         try await apply([job("a").with(["spec": ["shell": "false"]])], SetAssignment("shop"))
         try await apply([job("a")], SetAssignment(takesOver: true))
         #expect(await set(of: .job, "a") == "-")

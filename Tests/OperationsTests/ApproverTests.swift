@@ -109,6 +109,7 @@ import Vocabulary
                 try await operations.repairs.retry(release, isAgain: end == .succeeded, as: bo)
             } != ""
         )
+        // `bo` cannot get around that by retrying the whole chain from the run of `build`.
         let chainRefusal = await refusal { try await operations.runs.retryChain(of: first, as: bo) }
         // A chain that has succeeded has nothing to retry, so nothing is refused.
         #expect(chainRefusal.isEmpty == (end == .succeeded))
@@ -142,6 +143,7 @@ import Vocabulary
 
     @Test func `cannot be retried to bypass an approval that was never granted`() async throws {
         try await shop.makeJob("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        // `ada` starts `audit` directly, so `sign-off` has no run for that scheduled time.
         _ = try await operations.runs.start("audit", as: ada)
         let refused = try await run("audit", to: .failed)
         #expect(

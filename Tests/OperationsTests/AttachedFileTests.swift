@@ -14,6 +14,7 @@ import Vocabulary
 
     init() throws { shop = try ServiceFixture() }
 
+    /// The errors of a job with the shell `task`, as `POINTER: DETAIL` lines; empty if it is valid.
     private func faults(_ task: Value, besides others: Value = [:]) async -> String {
         do {
             _ = try JobSpec(
@@ -81,6 +82,7 @@ import Vocabulary
     }
 
     @Test func `is sent to the command line with a file's name in the place of its text`() async {
+        // Only `rota apply` replaces such a reference with the text of the file.
         let named: Value = ["file": "deploy.sh"]
         let found = await faults(["script": named, "files": ["a": named]])
         #expect(found.contains("#/shell/script: only rota apply"))
@@ -94,6 +96,7 @@ import Vocabulary
         #expect(
             found.contains("#/shell/script: a result or parameter cannot be inserted into a script")
         )
+        // The same text is allowed in an attached file.
         #expect(await faults(["script": Self.script, "files": ["a.j2": text]], besides: day) == "")
     }
 

@@ -52,6 +52,7 @@ import Vocabulary
 
     @Test func `hold an instant that waits in a queue as skipped`() async throws {
         let job = try await old.makeJob("a", ["shell": "true", "overlap": "queue"])
+        // A manual run stays open, so the scheduled time claimed below has to queue behind it.
         let session = try await old.claim(old.operations.runs.start("a", as: .editor)).session
         let due = ServiceFixture.start.advanced(by: .milliseconds(1))
         let run = PlannedRun(scheduledTime: due, run: RunID("queued"), cause: .schedule)
@@ -61,6 +62,7 @@ import Vocabulary
             subject: .scheduledTimes(from: ServiceFixture.start, to: due, runs: [run], skips: [])
         )
         _ = try await old.store.claim(session, id: RequestID("queue"), items: [item])
+        // The old cluster may still run that time, so a restored one must not.
         let skip = SkipRange(from: ServiceFixture.start, through: due, count: 1, reason: .history)
         #expect(
             try await backup.skips(at: .init(job: nil)).skips == [.skipped(job.uid, job.key, skip)]
@@ -118,6 +120,7 @@ import Vocabulary
 
     @Test func `restore deleted jobs, but not of a removed tenant of the same name`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+        // `former` is deleted before the tenant `acme` is removed, and `own` afterwards.
         for name in ["former", "own"] {
             try await old.makeJob(name)
             _ = try await old.operations.jobs.remove(name, expecting: .anything, as: .editor)

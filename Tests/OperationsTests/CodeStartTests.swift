@@ -11,7 +11,8 @@ import Vocabulary
     /// The job allows one retry, which a returned attempt does not use up.
     ///
     /// Each row has the ends of the attempts, whether the pending start is then cancelled, and the
-    /// resulting state. `unknown` means that nothing is found.
+    /// resulting state. `unknown` means that nothing is found. A cancelled start keeps the state of
+    /// a failed attempt, and counts as killed after a returned one.
     @Test(
         arguments: [
             ([], false, "waiting"), ([], true, "unknown"), ([.succeeded], false, "succeeded"),
@@ -39,6 +40,7 @@ import Vocabulary
         #expect(found == state)
     }
 
+    // Starting a job directly skips the jobs in its `after`. A refusal does not name them.
     @Test func `skips no approval, even one that anybody may give`() async throws {
         let shop = try ServiceFixture()
         try await shop.makeJob("sign-off", ["approval": [:]])
@@ -64,6 +66,7 @@ import Vocabulary
         let first = try await runs.startFromCode("a", as: worker, id)
         _ = try await shop.operations.apps.setPaused(true, app: "billing", as: .editor)
         #expect(try await runs.startFromCode("a", as: worker, id).key == first.key)
+        // Without the id, this is a new start, which the pause refuses.
         let problem = await #expect(throws: Problem.self) {
             try await runs.startFromCode("a", as: worker)
         }

@@ -52,15 +52,18 @@ import Vocabulary
             try await shop.operations.rejections.listedRefusals().first?.summary.code
                 == "app-contested"
         )
+        // After two minutes the other side has been silent for 100 s, which ends the conflict.
         #expect(try await declare([left], minutes: 2).last == left)
         #expect(try await listed() == [])
     }
 
     @Test func `follows restarts and a rollback at once`() async throws {
+        // Each hour is new, or is the earlier spec, so every declaration applies.
         #expect(try await declare([1, 2, 1, 3, 4]) == [1, 2, 1, 3, 4])
     }
 
     @Test func `follows a rolling deploy, and is not listed`() async throws {
+        // Eight minutes are too short for a listing. Hour 1 wins until 100 s after its last time.
         try await declare([1, 2], minutes: 8)
         #expect(try await listed() == [])
         // Hour 1 was last declared 60 s before the first of these, and 120 s before the second.
@@ -76,6 +79,7 @@ import Vocabulary
     @Test(arguments: [false, true])
     func `reports the fields it keeps, but none for the only worker`(isOnly: Bool) async throws {
         try await declare([1, 2, 1])
+        // Hour 2 is now a known rival of hour 1, so it applies only if no other worker exists.
         let answer = try await shop.operations.apps.declare(
             [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],
             of: "billing",

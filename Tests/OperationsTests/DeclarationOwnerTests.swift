@@ -75,6 +75,7 @@ import Vocabulary
         _ = try await take(["name": "wages", "spec": ["timers": [:]]])
         #expect(try await job("wages").job.spec.task.app == "payroll")
         #expect(try await !take(["name": "pay", "formerly": ["wages"], "spec": ["timers": [:]]]))
+        // With the renamed job deleted, `pay` no longer forwards to it, and is free.
         _ = try await shop.operations.jobs.remove("settle", expecting: .anything, as: .editor)
         #expect(try await take(["name": "pay", "formerly": ["wages"], "spec": ["timers": [:]]]))
     }
@@ -159,6 +160,10 @@ import Vocabulary
         #expect(log.owners(of: ["j"], against: rival, among: live, at: now).count == 1)
     }
 
+    /// Each spec is refused for the job `m`.
+    ///
+    /// The schedule is invalid, code may not declare a shell task, the pool is not the app's, and
+    /// the empty spec would stop accepting timers while one is waiting.
     @Test(
         arguments: [
             ["schedule": "no"], ["shell": "id"], ["timers": [:], "pool": "theirs"], [:],
@@ -172,6 +177,7 @@ import Vocabulary
         #expect(view.results.map(\.action.known) == [.create, .refused, .create])
         #expect(try await job("m").job.pause == nil)
         #expect(try await listed().map(\.code) == ["declared-job-refused"])
+        // The refusal stays listed while another process declares other jobs, until `m` is fixed.
         try await declare(["other": [:]], by: "web", build: 2, beside: ["b"])
         #expect(try await listed().count == 1)
         specs["m"] = ["timers": [:]]
@@ -227,6 +233,7 @@ import Vocabulary
         }
     }
 
+    /// The job `theirs` is not the app's, and the name `shop/mine` belongs to another app.
     @Test(arguments: [("mine", "theirs"), ("shop/mine", "own")])
     func `rename nothing into or out of their app`(name: String, former: String) async throws {
         try await shop.makeJob("theirs")
@@ -240,6 +247,7 @@ import Vocabulary
 
     @Test func `keep a new payload from older builds, until a rollback`() async throws {
         // `needed` is the lowest build of a worker that may run the job after that declaration.
+        // It rises to a build that changes the payload, and falls with each rollback.
         let steps: [(build: Int, payload: Value, needed: Int, action: DeclarationView.Action)] = [
             (1, .null, 0, .create), (2, .null, 0, .unchanged), (4, "x", 4, .update),
             (5, "x", 4, .unchanged), (3, "x", 3, .update), (2, .null, 2, .update),
@@ -323,6 +331,9 @@ import Vocabulary
         }
     }
 
+    /// An editor has created the job.
+    ///
+    /// Declaring it later does not help: code could not have created a name under `ops/`.
     @Test(arguments: [("close", false), ("ops/close", false), ("ops/close", true)])
     func `rename no job of an editor`(name: String, isDeclared: Bool) async throws {
         try await shop.makeJob(name, ["worker": ["app": "billing", "handler": "close"]])
@@ -360,6 +371,8 @@ import Vocabulary
         try await declare(["a": spec, "k": [:]], build: 1)
         try await declare(["b": spec, "k": [:]], build: 2)
         try await declare(["b": spec, "k": [:]], build: 3, formerly: ["b": ["a"]])
+        // Jobs exist under both names, so nothing is renamed. `a` stays active for its timers,
+        // but is paused if it has a schedule, since the same work would run under both names.
         let isActive = try await job("a").job.pause == nil
         #expect(isActive == (spec["timers"] != nil))
     }

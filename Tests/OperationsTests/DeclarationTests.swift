@@ -85,6 +85,8 @@ import Vocabulary
     }
 
     @Test func `keep each other's jobs while a new build starts them one by one`() async throws {
+        // Three processes, of which two share `s` and one declares nothing. The set "as" survives
+        // the two minutes until its process of build 2 starts.
         try await declareInTurn(("as", 1), ("bs", 1), ("", 1))
         #expect(try await declareInTurn(("", 2), ("bs", 2), minutes: 2) == "")
         #expect(try await declareInTurn(("", 2), ("bs", 2), ("as", 2), minutes: 5) == "")
@@ -96,6 +98,7 @@ import Vocabulary
         // All nodes are down for an hour.
         shop.clock.advance(by: .seconds(3_600))
         #expect(try await declareInTurn(("b", 2), ("a", 1), minutes: 2) == "")
+        // The old process is gone, so its set expires after three minutes.
         #expect(try await declareInTurn(("b", 2), minutes: 4) == "a")
     }
 
@@ -113,6 +116,7 @@ import Vocabulary
     func `pause after three minutes what no process of a new build names`(next: String) async throws
     {
         try await declareInTurn(("a", 1))
+        // These declarations come after 0, 1 and 2 minutes, and the next one after 3.
         #expect(try await declareInTurn((next, 2), minutes: 3) == "")
         #expect(try await declareInTurn((next, 2)) == "a")
         try await declareInTurn(("a", 2))

@@ -18,6 +18,7 @@ import Vocabulary
         try await pad(name, to: bytes)
     }
 
+    /// Appends spaces to the job's stored JSON, directly in the store, where no limit applies.
     private func pad(_ name: String, to bytes: Int) async throws {
         let (record, job) = try await operations.editor.job(name, tenant: "acme")
         let body = record.body + Array(repeating: 0x20, count: bytes - record.body.count)
@@ -46,6 +47,7 @@ import Vocabulary
         async throws
     {
         try await make("a", bytes: 1_000)
+        // `b` is too large to be decoded, so any manifest replaces it, and its size counts.
         try await make("b", bytes: Limits.storedBodyBytes + 1)
         // This has the member's copy catch up with the store.
         _ = try await operations.apps.jobs(in: "acme") { _ in false }
@@ -83,7 +85,7 @@ import Vocabulary
     @Test func `lets no graph grow beyond its limit, and lets one shrink that has`() async throws {
         try await shop.makeJob("a")
         try await shop.makeJob("b", ["shell": "true", "after": "a"])
-        // Unreadable, and so counted without being read.
+        // The body of `b` becomes spaces. It cannot be decoded, but its size still counts.
         let b = try await operations.editor.job("b", tenant: "acme").record
         let body = [UInt8](repeating: 0x20, count: Limits.graphBytes + 1)
         let edit = ObjectEdit(
@@ -122,6 +124,7 @@ import Vocabulary
             )
             _ = try await shop.store.commit([edit], id: .random, author: "li")
         }
+        // Each calendar is just over half the limit, so one fits and two do not.
         let x: Value = ["schedule": "@daily", "calendar": ["except": ["x"]]]
         let y: Value = ["schedule": "@daily", "calendar": ["except": ["y"]]]
         #expect(await refusal([manifest("a", x), manifest("b", y)])?.kind == .tooLarge)
@@ -133,6 +136,7 @@ import Vocabulary
     {
         try await shop.makeJob("a")
         try await shop.makeJob("b", ["shell": "true", "after": "a"])
+        // `b` drops its `after`, so `a` is rewritten too, and together they exceed the limit.
         try await pad("a", to: Limits.commitBytes - 100)
         #expect(await refusal([manifest("b")]) == nil)
         #expect(try await operations.editor.job("a", tenant: "acme").job.links.followers.isEmpty)
@@ -174,6 +178,7 @@ import Vocabulary
 @Suite struct `The ledger in a backup` {
     @Test func `is paged by bytes, and omits entries that are local to the store`() async throws {
         let shop = try ServiceFixture()
+        // Only keys under `local/` are omitted; `localize/1` merely begins alike.
         let saved =
             ["a/1", "localize/1", "tenant/1"] + (100..<150).map { "version/\($0)" } + ["worker/1"]
         let body = [UInt8](repeating: 0x20, count: 10_000)

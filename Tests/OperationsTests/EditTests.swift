@@ -19,6 +19,7 @@ import Vocabulary
                 try await operations
                 .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
+        // After that pause, an edit that names the first version fails, but `.present` succeeds.
         let based = await #expect(throws: Problem.self) {
             try await asReported { try await replace(.versions([first])) }
         }
@@ -93,6 +94,7 @@ import Vocabulary
             try await fixture.operations
                 .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
+        // `.present` and `.versions` need an existing job; `.anything` creates or replaces it.
         let lacking = await #expect(throws: Problem.self) { try await replace(.present) }
         #expect(lacking == .lacking(key))
         let gone = await #expect(throws: Problem.self) {

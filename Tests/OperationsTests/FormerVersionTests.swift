@@ -55,7 +55,8 @@ private final class VersionStore: Sendable {
         let store = try await VersionStore(Array(1...4), bytes: PageLimits.bytes / 2)
         #expect(try await store.listed(before: 5, limit: 1_000) == [4, 3, 2, 1])
         let read = store.entriesRead.load(ordering: .relaxed)
-        // Three pages are needed, and each reads three entries.
+        // Two versions fill a page, and pages overlap by one, so there are three: 4 and 3, 3 and 2,
+        // 2 and 1. Each reads the job's oldest version, and then its two versions.
         #expect(read == 3 * 3)
     }
 

@@ -26,6 +26,7 @@ import Vocabulary
     }
 
     @Test func `is read with numbers of any size, and with halves of characters`() throws {
+        // The id exceeds 64 bits, and the name is half of a UTF-16 surrogate pair.
         let text = #"{"id":12345678901234567890123,"name":"\ud83d"}"#
         #expect(
             try timer(hook(.stripe), spec, body: text)?.key == "12345678901234567890123"
@@ -56,6 +57,7 @@ import Vocabulary
         }
     }
 
+    /// The code with which a delivery is refused, or `nil`; the hook has two secrets to try.
     private func refusal(
         _ scheme: HookSpec.Scheme,
         _ headers: [(name: String, value: String)],
@@ -117,6 +119,7 @@ import Vocabulary
             try first?.key != timer(hook(.github), spec, body: "{}")?.key
                 && first?.data.payload == body
         )
+        // Stripe's key is the `id` in the body, so a body without one is refused.
         #expect(throws: Problem.self) { try timer(hook(.stripe), spec, body: "{}") }
     }
 
@@ -129,6 +132,7 @@ import Vocabulary
         hook.only = [try #require(HookSelector("/ref")): ["refs/heads/main"]]
         #expect(try timer(hook, spec)?.data.parameters == ["n": "7"])
         #expect(try timer(hook, spec, body: #"{"ref":"other"}"#) == nil)
+        // GitHub sends a ping when the webhook is created, which must not start the job.
         #expect(try timer(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
         // The first body is not valid JSON, and the second lacks the parameter's value.
         #expect(throws: Problem.self) { try timer(hook, spec, body: "payload=%7B") }
@@ -189,6 +193,7 @@ import Vocabulary
         let renamed = headers(.standard).map {
             (name: $0.name.replacing("webhook", with: "svix"), value: $0.value)
         }
+        // The signature does not fit an empty body, and the refusal names Svix's header.
         #expect(throws: Problems.timers.hookSignatureWrong("svix-signature")) {
             try HookDelivery(headers: renamed, body: []).verify(
                 by: hook(.standard),
@@ -201,6 +206,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each pattern is matched against all of `refs/heads/main`; `*` stands for any text.
         ("*", true), ("refs/*", true), ("*/main", true), ("r*/h**/*n", true),
         ("refs/heads/main", true),
         ("refs", false), ("refs/tags/*", false), ("*main*main", false),

@@ -140,6 +140,8 @@ import Vocabulary
         body: String
     ) async throws {
         try await Self.apply([:], in: shop)
+        // With an old member, the key is the body's hash; without one, it is the `Idempotency-Key`.
+        // The old member `n2` is either present and then removed, or joins after the first call.
         shop.fleet.outdated.withLock { $0 = leaves ? [NodeName("n2")] : [] }
         let first = await send(body.utf8, id: "one")
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
@@ -240,6 +242,7 @@ import Vocabulary
         let body = [UInt8](repeating: UInt8(ascii: "x"), count: pieces << 20)
         let signature = "sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal
         let head = HookDelivery(headers: [("X-Hub-Signature-256", signature)], body: [])
+        // These 20 requests begin and never end; they must not keep the next from being verified.
         var slow: [TimerService.OversizedDelivery?] = []
         for _ in 0..<20 {
             slow.append(try await operations.timers.beginOversized(head, to: job.key))
@@ -267,6 +270,7 @@ import Vocabulary
             await operations.timers.record(begun)
         }
         try await operations.deliveries.flushAll()
+        // The last header is only well formed: its code is no real signature.
         #expect(try await operations.deliveries.log(of: job.uid).counts == [.unverified: 4])
     }
 
@@ -300,6 +304,7 @@ import Vocabulary
 
     @Test func `counts once although the store's answer was lost`() async throws {
         let log = modified(HookLog()) { $0.add(HookLog.Entry(at: .epoch), as: .ignored) }
+        // One writer sends this same batch 40 times, while another sends 40 new batches.
         let batch = HookRecorder.Batch(counts: log, writer: CountWriter())
         let writer = CountWriter()
         let other = HookRecorder(operations.editor)
@@ -322,6 +327,7 @@ import Vocabulary
             (["key": "X-Gitlab-Event-UUID"], "hook-key-not-unique"),
             (["verify": "github", "only": ["/ref": "refs/tags/*"]], "hook-value-not-pattern"),
             (["verify": "github", "only": ["ref": "refs/heads/main"]], "hook-part-not-pointer"),
+            // A push always has a full ref, such as `refs/heads/main`; other events need not.
             (["verify": "github", "only": ["/ref": "main"]], "hook-ref-incomplete"),
             (["verify": "github", "only": ["/ref": "main", "X-GitHub-Event": "create"]], nil),
             (

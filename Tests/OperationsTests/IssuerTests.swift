@@ -81,7 +81,9 @@ import Vocabulary
             keeping: session.id
         )
         _ = try await accounts.signIn(ada, password: "changed by li", browser: "")
+        // The password, both sessions and this link all stem from li, who is admin of acme only.
         let kept = try await operations.users.link(forUser: "ada", as: local)
+        // A higher role within acme gives li nothing new, so nothing is revoked.
         #expect(try await setRole("admin", in: "acme").revoked == [])
         #expect(try await login().sessions.count == 2)
 
@@ -96,6 +98,7 @@ import Vocabulary
             password: nil,
             browser: ""
         )
+        // The replacement link came from a cluster admin, so its session survives any new role.
         #expect(try await setRole("admin", in: "*").revoked == [])
     }
 
@@ -106,6 +109,7 @@ import Vocabulary
         let link = try await operations.users.link(forUser: "ada", as: local)
         _ = try await accounts.signIn(ada, code: link, password: nil, browser: "")
         let changed = try await setRole("admin", in: "*")
+        // Only the session from li's link ends; the password remains, so no new link is needed.
         #expect(changed.revoked == ["sessions"] && changed.code == nil)
         #expect(try await login().sessions.map(\.id) == [own.id])
         #expect(try await login().password != nil)
@@ -134,6 +138,7 @@ import Vocabulary
             .init(checking: ["role": .null]),
             as: local
         )
+        // Ada has left acme, so li's link must not work if she joins a later tenant of that name.
         #expect(changed.revoked == ["link"] && changed.code == nil)
     }
 }

@@ -38,6 +38,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // A body, and the name in its only warning. Escaped quotes and backslashes must not
+        // hide where a string ends, and `fence` and `run` are safe.
         (#"{"amount": 5, "note": "{{parameters.note}}"}"#, "parameters.note"),
         (#" ["a \" b {{ after.load.rows }}", "{{after.load.rows}}"]"#, "after.load.rows"),
         (#"{"a\\": {{fence}}, "{{parameters.note}}": "{{run}}"}"#, "parameters.note"),
@@ -59,6 +61,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // A body, whether the job has a webhook, and part of the warning (`nil`: none).
+            // A timer's payload is always one JSON value, but a webhook's body may be any text.
             (#"{"user": "{{timer}}"}"#, false, "a quote in {{timer}}"),
             (#"{"user": "{{payload}}"}"#, false, "a quote in {{payload}}"),
             ("[{{json.timer}}]", false, "{{timer}} can be any text"),
@@ -75,6 +79,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // A shell task, and part of its warning. `afer` is misspelled on purpose, the job has
+            // no timers, and `{{job}}` alone is expanded only with `fill_names`.
             (["command": "true", "environment": ["A": "[{{after.load.n}}]"]], "can be any text"),
             (
                 ["command": "true", "environment": ["A": "{{afer.load.n}}"]],
@@ -92,6 +98,7 @@ import Vocabulary
         #expect(try await warnings(["shell": task]).map { $0.contains(words) } == [true])
     }
 
+    /// `{{scheduled_day}}` is refused as long as a member is too old to know it.
     @Test func `waits with the local time for the last old member`() async throws {
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) {
@@ -113,6 +120,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Escaped values, integers, choices and values of Rota are safe. The last two bodies are
+        // not JSON.
         #"{"note": "{{json.parameters.note}}", "rows": "{{json.after.load.rows}}"}"#,
         #"{"count": {{parameters.count}}, "as": "{{parameters.count}} {{parameters.size}}"}"#,
         #"{"fence": {{fence}}, "run": "{{run}}"}"#,

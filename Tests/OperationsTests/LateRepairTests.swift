@@ -23,9 +23,11 @@ import Vocabulary
         try await shop.runNext(.succeeded)
         let failed = try await shop.runNext(.failed)
         shop.clock.advance(by: .seconds(hours * 3_600))
-        _ = try await shop.store.acceptHistory()
+        _ = try await shop.store.acceptHistory()  // This is what ends a restore.
+        // A refused retry throws, and leaves no start waiting.
         _ = try? await shop.operations.repairs.retry(failed, as: .editor, .random)
-        // The clock starts at midnight and the chain is due at 06:00, so only then may it have run.
+        // The clock starts at midnight and the chain is due at 06:00. After 1 hour it cannot have
+        // run again, so the retry is queued; after 24 hours it may have, so the retry is refused.
         #expect(await shop.waiting().count == (hours < 6 ? 1 : 0))
     }
 

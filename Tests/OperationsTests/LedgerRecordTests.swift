@@ -13,6 +13,7 @@ private func parsed(_ text: String) throws -> Value { try JSON.parse(Array(text.
 private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
 
 @Suite struct `The stored record` {
+    /// Decodes `stored` and encodes it again, with the nonce "t" in the field `turn`.
     private func notifier(_ stored: String) -> String {
         String(decoding: NotifierRecord(Array(stored.utf8)).bytes(nonce: "t"), as: UTF8.self)
     }
@@ -65,6 +66,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect([session.id, session.address, session.browser] == ["s", "a", "b"])
         #expect(session.created == second(2) && session.issuer == .cluster)
         #expect(login.link?.issuer == .unknown)
+        // The link expires at second 5, and the session at second 6.
         let later = Login(try parsed(stored), at: second(5))
         #expect(later.link == nil && later.sessions.count == 1)
         #expect(Login(try parsed(stored), at: second(6)).sessions.isEmpty)
@@ -97,6 +99,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
                 """#
         )
         sets.declare(["b", "a"], of: 7, at: second(1))
+        // `adopt` adds a set for jobs that are in none, and leaves the current build at 7.
         sets.adopt(["c"], of: 6, at: second(2))
         let stored = #"""
             {"build":7,"heard":"1970-01-01T00:00:00Z","sets":[{"build":7,"names":["a","b"],\#

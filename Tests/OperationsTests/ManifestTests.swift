@@ -36,7 +36,7 @@ import Vocabulary
 
     @Test func `are applied all or none, and every fault is told`() async throws {
         let fixture = try ServiceFixture()
-        let manifests = [job("a"), job("b", ["scedule": 1]), job("C")]
+        let manifests = [job("a"), job("b", ["scedule": 1]), job("C")]  // "C" is an invalid name.
         let problem = await #expect(throws: Problem.self) {
             try await fixture.operations.manifests.apply(manifests, as: .editor)
         }

@@ -48,6 +48,7 @@ import Vocabulary
 
     @Test(arguments: [Value?.none, .some(["owner": "ada"])])
     func `is not inherited from a job that an older release has deleted`(own: Value?) async throws {
+        // The earlier job called `pay` is gone, but its original was left in the store.
         let left = #"{"document":{"owner":"li"},"spec":{}}"#
         try await shop.store.post([.put(Editor.originKey(key), Array(left.utf8))])
         if let own { try await adopt(own) } else { try await shop.makeJob("pay") }

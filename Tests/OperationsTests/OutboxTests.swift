@@ -58,10 +58,12 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each case has invalid cells, and a word that their refusal must contain.
             ([.due: "2030-01-01 00:00:00"], "due"), ([.due: "2300-01-01T00:00:00Z"], "100 years"),
             ([.delay: "nan"], "delay_seconds"), ([.operation: "delete"], "op"),
             ([.payload: "{"], "payload"),
             ([.parameters: #"{"day": 1}"#], "day"), ([.uid: ""], "uid"), ([.builds: "7"], "builds"),
+            // These 40,000 characters have 80,000 bytes, and the limit is 65,536 bytes.
             ([.payload: "\"\(String(repeating: "é", count: 40_000))\""], "limit"),
         ] as [([OutboxRow.Column: String], String)]
     )
@@ -90,6 +92,7 @@ import Vocabulary
     @Test(arguments: [
         ("set cancel set", TimerState.waiting), ("cancel set", .waiting),
         ("set set cancel", .cancelled),
+        // A request may have overtaken the row that sets the timer, so its cancellation holds.
         ("request set", .cancelled), ("request cancel set", .cancelled),
         ("set request set", .cancelled), ("set cancel request set", .cancelled),
     ])
@@ -161,6 +164,7 @@ import Vocabulary
         #expect((await apply([[.job: job]], from: outbox) == [.applied(note: nil)]) == isReached)
     }
 
+    /// An outbox named just `shop` has no app in its name, so it would reach the whole tenant.
     @Test(arguments: [("shop/outbox", true), ("shop", false)])
     func `cannot be given the whole tenant by an app's token`(name: String, isTaken: Bool) async {
         let spec: Value = ["sql": ["connection": "db", "outbox": "rota_outbox"]]

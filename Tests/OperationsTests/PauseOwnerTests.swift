@@ -20,6 +20,7 @@ import Vocabulary
         try await post(disabled: false)
     }
 
+    /// Saves the job as another scheduler's client does, which may pause it with `disabled`.
     private func post(disabled: Bool) async throws {
         _ = try await shop.operations.foreignJobs.putForeignJob(
             "pay",
@@ -34,6 +35,7 @@ import Vocabulary
         get async throws { try await shop.pause(of: "pay")?.parts ?? [] }
     }
 
+    /// The last two reasons imitate the texts of a client's pause and of a window's.
     @Test(arguments: ["wrong amounts", "disabled", "x (window w1, catches up)"], [nil, end])
     func `of a user are left alone by a client, whatever they say`(
         reason: String,

@@ -120,6 +120,8 @@ import Vocabulary
                 }
             return warnings.contains(Reasons.warnings.payloadNowExact())
         }
+        // A dry run warns but keeps the form. The first real edit warns and changes it, and the
+        // second has nothing to warn about. Deleting the job removes the record of its form.
         #expect(try await edit(timeout: "1m", .dryRun))
         #expect(try await received() == Self.compact)
         #expect(try await edit(timeout: "1m", .once))

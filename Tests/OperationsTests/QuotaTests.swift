@@ -89,6 +89,7 @@ extension ServiceFixture {
     @Test func `count messages for an hour, each once, and all of a request or none`() async throws
     {
         try await operations.tenants.update(["quotas": ["messages": 2]], as: admin)
+        // Three requests with one key are one message, so two more would exceed the quota.
         for _ in 1...3 { try await fixture.send(key: "same") }
         let two = ["ada@example.com", "bob@example.com"]
         await #expect(throws: Problem.self) { try await fixture.send(key: "two", to: two) }
@@ -111,7 +112,7 @@ extension ServiceFixture {
             )
         }
         let log = MessageLog(fixture.store)
-        // What a first try has left behind.
+        // An interrupted first try has counted all 25 messages, but written only `stored` of them.
         try await log.admit(mailing)
         for message in mailing.prefix(stored) {
             try await fixture.store.post(MessageKeys.writes(adding: message, keep: nil))
@@ -125,6 +126,7 @@ extension ServiceFixture {
     @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
         try await operations.tenants.update(["quotas": ["jobs": 3, "pools": 4]], as: admin)
         let stored = try await Ledger(fixture.store).value("tenant/acme")
+        // Release 0.2.0 knows the quota of jobs but not that of pools, so `quotas` omits pools.
         #expect(stored?["quotas"] == ["jobs": 3])
         #expect(try await operations.editor.tenant("acme").quotas == [.jobs: 3, .pools: 4])
     }
@@ -138,6 +140,7 @@ extension ServiceFixture {
         #expect(
             problem?.detail == "The Rota release running on m2 does not support the channels quota."
         )
+        // m2 knows the quota of jobs, and the unchanged quota of pools is not checked again.
         try await operations.tenants.update(["quotas": ["jobs": 1]], as: admin)
     }
 
@@ -286,7 +289,7 @@ extension ServiceFixture {
             as: admin
         )
         _ = try await operations.runs.start("other", as: admin)
-        // Nor does an instant that has run.
+        // Nor does a time that has run. Finishing one start frees a place, which is filled again.
         let first = try #require(await fixture.store.pendingStarts(of: job.uid).first)
         try await fixture.finish(fixture.claim(first), as: .succeeded)
         _ = try await operations.runs.start("tick", as: admin)
@@ -309,6 +312,7 @@ extension ServiceFixture {
                 as: admin
             )
         }
+        // The original document may be at most 64 KiB larger than the spec.
         try await adopt(bytes: 60_000)
         let problem = await #expect(throws: Problem.self) { try await adopt(bytes: 70_000) }
         #expect(problem?.kind == .tooLarge && problem?.detail.contains("notes") == true)

@@ -54,6 +54,7 @@ import Vocabulary
         )
         #expect(step.action == .unchanged)
         #expect(step.warnings.first?.text.hasPrefix("headers: a message could choose") == true)
+        // Any change to the channel, even of another field, is refused because of that header.
         await #expect(throws: Problem.self) {
             try await operations.manifests.apply(
                 [manifest.with(["spec": spec.with(["rate": 5])])],

@@ -40,6 +40,7 @@ import Vocabulary
         try await operations.rejections.save(operations.rejectionTally.pendingBatches())
         refuse(.ping, for: "a")
         for _ in 1...3 { try await operations.rejections.saveRefusals() }
+        // Each of the two refusals counts once, however often the batches are saved.
         #expect(try await operations.rejections.listedRefusals().map(\.count) == [2])
     }
 
@@ -59,7 +60,9 @@ import Vocabulary
         #expect(try await kept() == [.declaration])
     }
 
-    /// After a refusal, build 1 is declared again or the newer build 2 is accepted.
+    /// A row has the build that is declared after the refusal, and the number of refusals listed.
+    ///
+    /// Declaring build 1 again keeps the refusal, whereas the newer build 2 makes it obsolete.
     @Test(arguments: [(1, 1), (2, 0)])
     func `are not saved once newer code is accepted`(build: Int, listed: Int) async throws {
         func declare(_ build: Int) async throws {
@@ -84,6 +87,7 @@ import Vocabulary
         let saved = await RejectionService.failure(within: .seconds(600)) {}
         let failed = await RejectionService.failure(within: .seconds(600)) { throw error }
         let hung = await RejectionService.failure(within: .zero) {
+            // This stream never yields, so the save hangs until it is cancelled.
             for await _ in AsyncStream<Void>(Void.self, { _ in }) {}
         }
         #expect([saved, failed, hung] == [nil, "\(error)", "timed out"])

@@ -49,6 +49,7 @@ import Vocabulary
         _ = try await shop.store.addManualStart(first.key, id: .random, author: "li")
         let run = try await shop.runNext(.succeeded)
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
+        // A new job takes the old name. The waiting start of `load` must still refer to `b`.
         try await shop.makeJob("a")
         let steps = try await shop.store.steps(of: shop.waiting().map(\.key))
         #expect(steps.map { $0?.upstreamStates } == [["b": .succeeded]])
@@ -125,6 +126,7 @@ import Vocabulary
         let key = ObjectKey(tenant: "acme", kind: .policy, name: "ops")
         let policy = try await operations.editor.record(key)
         #expect(ObjectDocument.spec(of: policy)?.texts("jobs") == after)
+        // A policy that changes is written in the commit of the rename; any other is not written.
         #expect((policy.revision == renamed.revision) == (before != after))
     }
 
@@ -217,6 +219,7 @@ import Vocabulary
             marking: set,
             as: .editor
         )
+        // Pruning deletes `c`, which is no longer listed, but `a` is renamed rather than deleted.
         #expect(applied.steps.map(\.name).sorted() == (prunes ? ["b", "c"] : ["b"]))
         let renamed = try await job("b")
         #expect(renamed.record.uid == uid && renamed.job.applySet == "shop")
@@ -225,6 +228,7 @@ import Vocabulary
     @Test func `happens once by a manifest, and prunes nothing`() async throws {
         let uid = try await shop.makeJob("a").uid
         let renaming = manifest("b", from: "a")
+        // The same apply may neither define the old name nor rename `a` a second time.
         for rival in [manifest("a"), manifest("c", from: "a")] {
             await #expect(throws: Problem.self) {
                 try await operations.manifests.apply([renaming, rival], as: .editor)
@@ -268,6 +272,7 @@ import Vocabulary
             let environment: Value = ["A": .string("{{after.\(job).x}} \(rest)")]
             return ["after": "old", "shell": ["command": "true", "environment": environment]]
         }
+        // Only the template is rewritten here, so `after` is "old" in both documents.
         let spec = try JobSpec(checking: document("old"))
         let renamed = JobRenames(["old": "new"]).rewritingTemplates(in: document("old"), of: spec)
         #expect(renamed == document("new"))

@@ -18,6 +18,7 @@ import Vocabulary
         try await shop.makeJob("close", ["shell": "true"])
         _ = try await operations.runs.start("close", as: ada)
         let failed = try await shop.runNext(.failed)
+        // The retry fails too, so only the repeated request id keeps a second one from starting.
         let id = RequestID("once")
         let first = try await operations.repairs.retry(failed, as: ada, id)
         try await shop.runNext(.failed)
@@ -73,6 +74,7 @@ import Vocabulary
         for number in 1...9 {
             try await shop.makeJob("b\(number)", ["shell": "true", "after": "a"])
         }
+        // 30 values of 1,000 bytes, copied to 10 jobs, exceed the limit of 256 KiB.
         let long = Value.string(String(repeating: "x", count: 1_000))
         let values = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, long) }))
         let problem = await #expect(throws: Problem.self) {
@@ -87,6 +89,7 @@ import Vocabulary
         try await shop.makeJob("sign-off", ["approval": [:]])
         let asked = try await shop.claim(operations.runs.start("sign-off", as: ada)).grant
         let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
+        // The deadline is now, so the approval that waits on n1 is moved at once.
         _ = try await operations.drains.drain(
             NodeName("n1"),
             deadline: ServiceFixture.start,
@@ -125,6 +128,7 @@ import Vocabulary
         ] as [Value]
     )
     func `waits with newer fields for the last older member`(spec: Value) async throws {
+        // The same spec is accepted while all members are current, and refused once n2 is not.
         try await shop.makeJob("a", spec)
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) { try await shop.makeJob("b", spec) }

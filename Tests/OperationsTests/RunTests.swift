@@ -26,6 +26,7 @@ import Vocabulary
         let run = try await fixture.claim(fixture.operations.runs.start("a", as: .editor)).grant
             .run
         let killed = try await fixture.operations.runs.kill(run, grace: .seconds(3), as: .editor)
+        // The caller `.editor` is named "li".
         #expect(killed.kill?.author == "li" && killed.kill?.grace == .seconds(3))
         #expect(await fixture.store.run(run)?.kill == killed.kill)
         #expect(fixture.fleet.notifications.last == "kill on n1")
@@ -42,10 +43,12 @@ import Vocabulary
         func retry() async throws -> PendingStart {
             try await operations.repairs.retry(claimed.grant.run, as: .editor)
         }
+        // A retry is refused while the run is open, and accepted once it has ended.
         let open = await #expect(throws: Problem.self) { try await retry() }
         #expect(open?.kind == .conflict)
         try await fixture.finish(claimed, as: .succeeded)
         #expect(try await retry().key.job == claimed.grant.key.job)
+        // The new job has the same name, but the run belongs to the old one.
         _ = try await operations.jobs.remove("a", expecting: .present, as: .editor)
         try await fixture.makeJob("a")
         let gone = await #expect(throws: Problem.self) { try await retry() }
@@ -107,6 +110,7 @@ import Vocabulary
         #expect(done.items == tried.items && done.id != nil && tried.id == nil)
         #expect(try await operations.backfills.backfill("a", options, as: .editor, once) == done)
         #expect(await fixture.store.pendingStarts(in: "acme", limit: 10).count == 5)
+        // Without the request id this is a new backfill, which finds the five starts pending.
         let again = try await operations.backfills.backfill("a", options, as: .editor)
         #expect(again.items.map(\.verdict) == Array(repeating: .isInProgress, count: 5))
     }

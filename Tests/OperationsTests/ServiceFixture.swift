@@ -190,6 +190,7 @@ final class ListeningFleet: Fleet {
     var notifications: [String] { heard.withLock { $0 } }
 
     func lacking(_ feature: ClusterFeature) -> [NodeName] {
+        // `flows` came with release 0.2.0, so outdated members lack exactly the later features.
         feature.since > ClusterFeature.flows.since ? outdated.withLock { $0 } : []
     }
 

@@ -51,6 +51,7 @@ import Vocabulary
     @Test func `keeps the limit of a tenant's retries`() async throws {
         let operations = try ServiceFixture().operations
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
+        // The first update sets the short form, and the second must merge into it.
         for retries in [3, ["backoff": "5s"]] as [Value] {
             try await operations.tenants.update(["defaults": ["retries": retries]], as: admin)
         }

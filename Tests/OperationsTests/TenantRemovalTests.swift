@@ -14,6 +14,7 @@ import Vocabulary
 private struct TenantPopulator {
     let shop: ServiceFixture
     let tenant: String
+    /// The UUID of the tenant's ping job, which must differ between tenants.
     var uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
 
     var admin: Caller { Caller(name: "root", tenant: tenant, role: .admin, clusterRole: .admin) }
@@ -104,6 +105,7 @@ private struct TenantPopulator {
         try await operations.pings.ping(job, .start, id: "", body: "", as: admin)
     }
 
+    /// Adds up a run for the totals; its quota, pool and follower leave entries of other kinds too.
     private func addTotals() async throws {
         try await operations.tenants.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
         try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
@@ -112,6 +114,7 @@ private struct TenantPopulator {
         try await shop.store.addUpRuns()
     }
 
+    /// Declares a job from an app's code and then renames it, which also records the rename.
     private func declareJob() async throws {
         for job: Value in [["name": "shut"], ["name": "close", "formerly": ["shut"]]] {
             _ = try await operations.apps.declare(
@@ -206,6 +209,7 @@ extension ServiceFixture {
         let entries = try await shop.entries()
         let objects = try await shop.objects()
         try await acme.addEverything()
+        // First make sure that `acme` has something of every kind that a tenant can own.
         let ownKeys = Set(try await shop.entries().keys).subtracting(entries.keys)
         let ownKinds = try await shop.objects().filter { !objects.contains($0) }.map(\.key.kind)
         for kind in LedgerKind.allCases where kind.owner != .cluster {
@@ -244,6 +248,7 @@ extension ServiceFixture {
             problem.detail
                 == "Tenant acme still has jobs, calendars, tokens, users and runs in progress."
         )
+        // The hint has one piece of advice for each of the five.
         #expect(problem.hint.split(separator: "; ").count == 5)
     }
 
@@ -253,6 +258,7 @@ extension ServiceFixture {
         try await operations.tenants.update(["quotas": ["jobs": 9]], as: standard.admin)
         let objects = try await shop.objects()
         try await operations.tenants.removeTenant(as: standard.admin)
+        // The two objects are the policy and its channel. Only the quota is reset.
         #expect(try await shop.objects() == objects && objects.count == 2)
         #expect(try await operations.editor.tenant("default").quotas[.jobs] == nil)
     }
@@ -340,6 +346,8 @@ extension ServiceFixture {
         #expect(try await shop.entries() == entries)
     }
 
+    /// The notifier caches incidents and would write them back, so a new `turn` in its record makes
+    /// it read the store afresh.
     @Test(arguments: [false, true])
     func `restarts the notifier's turn only if it had an incident`(hasIncident: Bool) async throws {
         try await Ledger(shop.store).post(
@@ -389,6 +397,7 @@ extension ServiceFixture {
 
     @Test func `reaches what an older release has left of it`() async throws {
         try await acme.add(ObjectKind.channel)
+        // Releases up to 0.2.0 did not record additions, so only the channel shows the tenant.
         try await shop.store.post([.remove(LedgerKind.addition.key("acme"))])
         #expect(try await operations.tenants.list() == ["acme", "default"])
         _ = try await operations.manifests.remove(
@@ -398,6 +407,7 @@ extension ServiceFixture {
             as: acme.admin,
             .once
         )
+        // Now a ledger entry is all that is left of the tenant.
         try await acme.add(entry: .workerDrain)
         try await operations.tenants.removeTenant(as: acme.admin)
         #expect(try await shop.entries() == [:])

@@ -34,8 +34,9 @@ import Vocabulary
             ["quotas": ["tokens": 1, "log_bytes": "150MiB"]],
             as: admin
         )
+        // This uses up the quota of one token.
         _ = try await (fixture.makeJob("a"), operations.tokens.create(scope, as: admin))
-        // Each run that is kept reserves 1 MiB for its log by default.
+        // Each kept run reserves 1 MiB for its log by default, so 151 runs exceed the quota.
         let logs = await #expect(throws: Problem.self) {
             try await operations.jobs.patchJob(
                 "a",
@@ -52,6 +53,7 @@ import Vocabulary
 
     @Test func `gives its defaults to new jobs, and moves no old one`() async throws {
         let fixture = try ServiceFixture()
+        // This job is created before the default is set. An unknown zone is refused as a default.
         try await fixture.makeJob("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
             try await fixture.operations.tenants.update(
@@ -108,7 +110,8 @@ import Vocabulary
         // Version 4 was paused, so the job is recreated with that pause.
         _ = try await operations.jobs.rollBack("a", to: "4", as: .editor)
         #expect(try await fixture.pause(of: "a") != nil)
-        // Read the log backward in pages of 3. The dry run has left no entry.
+        // Read the log backward in pages of 3, and collect the entries oldest first. The dry run
+        // has left no entry, and the two rollbacks appear as an update and a creation.
         var (question, entries) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {

@@ -39,9 +39,11 @@ import Vocabulary
                 SpecDiff.summary(from: before, to: after) == ["\(path):2: - b", "\(path):2: + B"]
             )
         }
+        // A value that becomes multi-line text is shown as removed, followed by the added lines.
         let retyped = SpecDiff.summary(from: ["body": 1], to: ["body": "a\nb"])
         #expect(retyped == ["body: 1 → (default)", "body:1: + a", "body:2: + b"])
         let command: Value = ["shell": .string(long.joined(separator: "\n"))]
+        // For a command, `lines` gives the whole value, whereas `summary` lists its lines.
         let whole = "shell: (default) → \"\(long.joined(separator: "\\n"))\""
         #expect(SpecDiff.lines(from: [:], to: command) == [whole])
         let added = SpecDiff.summary(from: [:], to: command)

@@ -11,6 +11,7 @@ private func admin(of tenant: String) -> Caller {
     Caller(name: "root", tenant: tenant, role: .admin, clusterRole: .admin)
 }
 
+/// The tenant `shop` may have one user, and `bank` has no quota.
 @Suite struct `The quota of users` {
     private let fixture: ServiceFixture
     private var operations: Operations { fixture.operations }
@@ -57,6 +58,7 @@ private func admin(of tenant: String) -> Caller {
         for _ in 1...2 { #expect(try await signIn("ada", to: "shop") != nil) }
         let problem = await #expect(throws: Problem.self) { try await signIn("bob", to: "shop") }
         #expect(problem?.extra["quota"] == "users")
+        // `shop` is full, so cy gets only the role in `bank`, and the refusal is audited.
         #expect(try await signIn("cy", to: "shop", "bank") != nil)
         #expect(try await users(of: "shop") == ["ada"])
         #expect(try await users(of: "bank") == ["cy"])
@@ -83,6 +85,7 @@ private func admin(of tenant: String) -> Caller {
     }
 
     @Test func `makes the later of two concurrent additions fail with a conflict`() async throws {
+        // These writes were prepared while `shop` had room, and are posted after ada has joined.
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) {

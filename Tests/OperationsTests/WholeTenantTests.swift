@@ -64,6 +64,7 @@ extension ServiceFixture {
     @Test func `means the same with an empty name as without one`() async throws {
         let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).encoded
         #expect(exported == settings.with(["name": ""]))
+        // As without a name, an editor is not refused, but only an admin changes the tenant.
         let ofEditor = try await fixture.operations.manifests.apply([exported], as: .editor)
         #expect(ofEditor.steps.map(\.action) == [.unchanged])
         _ = try await fixture.operations.manifests.apply([exported], as: admin)
@@ -71,6 +72,7 @@ extension ServiceFixture {
     }
 
     @Test func `is not applied where the commit of the others is refused`() async throws {
+        // The job is invalid, because there is no pool named `none`.
         let pooled = manifest("job", "a", ["shell": "true", "pool": "none"])
         #expect(await fixture.problem(of: [settings, pooled], as: admin)?.kind == .fieldInvalid)
         #expect(try await stored().value["defaults"] == [:])
@@ -97,6 +99,7 @@ extension ServiceFixture {
         let applied = try await fixture.operations.manifests.apply([settings], as: admin)
         #expect(applied.steps.map(\.diff) == [[#"defaults.owner: (default) → "ops""#]])
         #expect(try await stored().quotas == [.jobs: 5])
+        // A null `quotas` counts as omitted, so it removes none, even for an admin of the cluster.
         let bare: Value = ["kind": "tenant", "spec": ["quotas": .null]]
         _ = try await fixture.operations.manifests.apply([bare], as: root)
         #expect(try await stored().quotas == [.jobs: 5])
@@ -162,6 +165,7 @@ extension ServiceFixture {
     }
 
     @Test func `does not replace one that works`() async throws {
+        // This channel works, because it reads its URL from a file and has no secret.
         let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
         _ = try await fixture.operations.manifests.apply(
             [manifest("channel", "ops", files)],
@@ -228,6 +232,7 @@ extension ServiceFixture {
     }
 
     @Test func `is refused unless one of the kind is named`() async {
+        // The manifests name no policy, so pruning would delete every policy.
         #expect(await fixture.problem(of: [user], pruning: [.policy]) == .wouldPruneAll(.policy))
     }
 }

@@ -50,7 +50,9 @@ extension ServiceFixture {
         for job in jobs { try await skipUntilNow(job) }
     }
 
-    /// Runs the catch-up once, and returns the pending starts, each as its job and its hour.
+    /// Runs the catch-up once, and returns all pending starts, each as its job and its hour.
+    ///
+    /// Starts from earlier calls are listed again until they have run.
     fileprivate func catchUp() async throws -> [String] {
         try await operations.windows.catchUpWindows()
         return await waiting().map {
@@ -119,6 +121,7 @@ extension ServiceFixture {
         try await shop.makeJob("load", ["shell": "true", "after": "fetch"])
         try await shop.makeJob("pay", ["shell": "true", "after": "load", "schedule": "@daily"])
         let warnings = try await shop.addWindow(["load"], .dryRun) { $0.catchesUp = false }.warnings
+        // `pay` has its own schedule but depends on `load`; the chain from `fetch` stops at `load`.
         #expect(warnings.map(\.code) == ["window-precondition-paused", "window-chain-stops"])
         #expect(try await shop.addWindow(["*"], .dryRun).warnings == [])
         // The window would interrupt two runs of the chain, and a serial chain can resume only one.
@@ -138,6 +141,7 @@ extension ServiceFixture {
 
     @Test(arguments: [0, 1])
     func `is cancelled without ending a pause with the same reason`(at hour: Int) async throws {
+        // A window that has begun would stay listed for its catch-up, so at hour 1 it has none.
         let window = try await shop.addWindow { $0.catchesUp = hour == 0 }
         try await shop.move(to: hour)
         _ = try await shop.operations.pauses.pause("web", reason: "disk", as: .editor)
@@ -433,6 +437,7 @@ extension ServiceFixture {
         try await shop.runNext(.succeeded)
         #expect(try await shop.catchUp() == ["sync 2"])
         try await shop.runNext(.succeeded)
+        // Both starts of `sync` have now run, so `pay` is started for 2:30.
         #expect(try await shop.catchUp() == ["pay 2"])
     }
 }

@@ -175,9 +175,11 @@ final class BigOrderTests: Sendable {
         var queue = OrderQueue()
         for tenant in ["bank", "shop", "bank", "shop", "bank"] {
             var small = order(of: tenant, bytes: 1)
+            // An order counts as small only if it has the cached encoding of its job.
             small.body = StoredBody(Array("{}".utf8), of: Job(spec: small.spec))
             queue.add(small)
         }
+        // A tenant's small orders stay together in its turn, so the bank's three come first.
         let lines = OrderQueue.encode(of: queue.next, filling: queue.capacity, inBatches: true)
         #expect(
             lines.map { $0.orders.map(\.name.tenant) } == [
@@ -190,6 +192,7 @@ final class BigOrderTests: Sendable {
         var queue = OrderQueue()
         let orders = (0..<3).map { _ in order(of: "bank", bytes: 1) }
         for order in orders { queue.add(order) }
+        // A capacity of one byte gives a single message, which is the batch of all three orders.
         let line = try #require(
             OrderQueue.encode(of: queue.next, filling: 1, inBatches: true).first
         )

@@ -137,6 +137,7 @@ final class `The liveness of a runner`: Sendable {
         await link.open()
         #expect(await checksUntilSilent() == Self.checksBeforePing + Self.checksAfterPing)
         try await requireEventually { runner.pings.count == 1 }
+        // This is the reply to the ping.
         runner.sendEvent(.callback(runner.pings[0], isKnown: false))
         try await requireEventually { await !link.checkSilence() }
         await link.close()
@@ -172,6 +173,8 @@ final class `The liveness of a runner`: Sendable {
     @Test func `moves on to the next node if the fault is local to that node`() async throws {
         let denied = MessageRelay.Reply.tried(.hostFailure(.refused, "denied"))
         let sent = Attempt(.sent, "")
+        // Each pair is the resulting attempt and the number of nodes that were asked. A node that
+        // is too old makes no attempt, and a host failure is not reported as that of this node.
         #expect(try await offer([denied, .tooOld, .tried(sent)]) == (sent, 3))
         #expect(try await offer([denied]) == (Attempt(.refused, "denied"), 1))
         #expect(try await offer([.tooOld]) == (nil, 1))

@@ -70,7 +70,7 @@ import Vocabulary
             }
             // A first read has nothing to remove.
             #expect(await consumer.loads == 1)
-            // The log that contained the deletions has been compacted.
+            // The replica jumps to a snapshot 40 commits later, so no change names the deletions.
             var later = WrittenList(after: 40)
             let second = later.write(["b", "d"], calendars: ["y"], isDraining: nil)
             try await replica.install(second.records, at: second.position)
@@ -168,6 +168,7 @@ import Vocabulary
     }
 
     @Test func `a feed that keeps failing is a fault although the list can be read`() async throws {
+        // The feed uses a second, closed replica, while the list is read from the open one.
         let closed = try Replica(ReplicaSettings(path: folder + "/closed.db"))
         let feed = ChangeFeed(closed, settings: FeedSettings())
         await closed.close()
@@ -212,6 +213,7 @@ private actor RecordingConsumer: JobListConsumer {
 
     private(set) var list = RecordedUpdate()
     private(set) var removedNames: [String] = []
+    /// How often the whole list has been delivered, up to its last page.
     private(set) var loads = 0
     /// The calendars that were delivered as part of the whole list.
     private(set) var loadedCalendars: [String] = []

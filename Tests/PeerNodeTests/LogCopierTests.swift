@@ -103,6 +103,7 @@ import Vocabulary
                 WholeLog($0)
             }
             sizes.withLock { $0.append(logs.count) }
+            // An older release answers a batch with 404, and accepts logs that are sent alone.
             return takesBatches || logs.isEmpty
                 ? .json(["end": 2]) : HTTPResponse(status: 404, headers: [], body: .bytes([]))
         }
@@ -180,6 +181,7 @@ import Vocabulary
             copier.recordEnd(RunReport(order.grant, state, nil, .unexplained))
             return order.grant.run
         }
+        // Successful timers may fill only part of the limit, so the later failure still fits.
         let first = end(.failed)
         for _ in 0..<PendingCopies.limit { _ = end(.succeeded) }
         let failed = [first, end(.failed)]
@@ -213,6 +215,7 @@ import Vocabulary
         #expect(try await logCopies.prune(at: SystemClock.wall) == 2)
         #expect(try await logCopies.sink.runsWithoutOrigin(limit: 1) == Array(runs.suffix(1)))
         try await logCopies.sink.setOrigin(NodeName("n1"), of: runs)
+        // Without `replacing`, this must leave the recorded origin as it is.
         try await logCopies.sink.setOrigin(nil, of: runs, replacing: false)
         #expect(try await logCopies.sink.origins() == [NodeName("n1")])
         let held = try await logCopies.sink.heldLogs(of: NodeName("n1"), margin: LogCopies.margin)
@@ -309,6 +312,7 @@ import Vocabulary
             )
         }
         let now = SystemClock.wall
+        // `prune` returns how many it removed: `short` after a minute, and `long` after a year.
         #expect(try await logCopies.prune(at: now.advanced(by: .seconds(30))) == 0)
         #expect(try await logCopies.prune(at: now.advanced(by: .seconds(120))) == 1)
         #expect(try await logCopies.prune(at: now.advanced(by: .seconds(86_400 * 364))) == 0)

@@ -50,9 +50,11 @@ import Vocabulary
         let answers = words.split(separator: " ").enumerated().map {
             (node: NodeName("\($0.offset)"), holdings: holdings($0.element))
         }
+        // Each answer also survives encoding and decoding.
         for answer in answers {
             #expect(Holdings(answer.holdings.value) == answer.holdings)
         }
+        // While an absent node may still return with the log, no copy is sent.
         for waits in [false, true] {
             let decision = HolderSurvey(wanted: wanted, answers: answers, awaitsCandidate: waits)
                 .decide(
@@ -108,6 +110,8 @@ import Vocabulary
     @Test func `each absence of a node gets one grace period`() {
         var tracker = CandidateTracker(grace: .seconds(300))
         // Each step has a second, the number of absent nodes, and whether any is still waited for.
+        // The first node leaves at 0 s and the second at 400 s; both return at 701 s, and the first
+        // leaves again at 702 s.
         let steps: [(Int, Int, Bool)] = [
             (0, 1, true), (299, 1, true), (300, 1, false), (400, 2, true), (700, 2, false),
             (701, 0, false), (702, 1, true),
@@ -158,6 +162,7 @@ import Vocabulary
         // The grace of 300 s counts from the first unfinished check, at 10 s.
         #expect(schedule.waitsForAbsent(at: at(309)) && !schedule.waitsForAbsent(at: at(310)))
         schedule.record(alive, isFinished: true, at: at(310))
+        // A finished check resets the grace period, so a later absence is waited for again.
         #expect(schedule.waitsForAbsent(at: at(999)))
     }
 }

@@ -75,7 +75,7 @@ import Vocabulary
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }
             store.gate.open()
-            // Notifications that arrived meanwhile cause one request.
+            // The two signals that arrived during the first read cause only one more read.
             try await requireEventually { store.asked == 2 }
         }
         #expect(store.asked == 2)
@@ -105,7 +105,8 @@ import Vocabulary
         }
     }
 
-    /// A node that stops checks these two, and then closes its session.
+    /// A stopping node waits until no run is open and then until the completion queue is empty, so
+    /// a result that was in neither would be lost.
     @Test func `a result is in the completion queue once its run is no longer open`() async throws {
         let parts = try await parts()
         defer { parts.loop.stop() }
@@ -154,6 +155,7 @@ import Vocabulary
             await node.run(until: stopping, grace: .seconds(1))
             hasEnded.withLock { $0 = true }
         }
+        // Every launch fails, so a second one shows that the node is still waiting for a runner.
         try await requireEventually { launches.withLock { $0 } > 1 }
         stop.yield()
         try await requireEventually { hasEnded.withLock { $0 } }

@@ -66,6 +66,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
     @Test mutating func `ends five minutes after the last renewal`() {
         storePeerList([:])
+        // Whenever a question is due, ask it; without peers, each one extends the session.
         for second in 1...400 where outage.nextQuestion(after: at(second)) == at(second) {
             #expect(outage.ask(at: at(second)).isEmpty)
         }
@@ -80,6 +81,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
 
     @Test mutating func `begins at once without a list or a promise`() {
         #expect(rule.age(of: first, with: nil, at: at(1)) == .zero)
+        // At 60 s, any promise from before the start of this process has expired.
         #expect(rule.age(of: second, with: listing, at: at(60)) == .zero)
     }
 
@@ -91,6 +93,7 @@ private func at(_ seconds: Int) -> MonotonicInstant { .boot + .seconds(seconds) 
     }
 
     @Test mutating func `rules out a later promise`() {
+        // Asking for the age records that the session has ended.
         _ = rule.age(of: first, with: listing, at: at(60))
         let isPromised = rule.promise(to: first, at: at(60))
         #expect(!isPromised)

@@ -12,7 +12,7 @@ import Vocabulary
     private let job = UID("uid-a")
     private let session: SessionID
 
-    /// The run `r1` is open.
+    /// Opens the run `r1` of the job `a`; its Pod is named `a-r1`.
     init() async throws {
         let key = ObjectKey(tenant: "default", kind: .job, name: "a")
         let gate = ClaimPolicy(Job(spec: JobSpec(task: .pod(PodTask(anyOf: "prod")))))
@@ -35,6 +35,7 @@ import Vocabulary
         _ = try await store.claim(session, id: RequestID("3"), items: [item])
     }
 
+    /// Whether a sweep removes the Pod `name` with these labels, hours after its creation.
     private func removes(
         _ name: String,
         run: Value,
@@ -97,6 +98,7 @@ import Vocabulary
         let end = Instant(unixSeconds: 3_600)
         let first = try await decision("r1", ["rota/keep-failed": "1h"], at: .epoch)
         #expect(first == (state == .failed ? .keep(until: end) : .remove))
+        // Once the time is noted on the Pod, that alone decides, even if the run is pruned.
         let kept: Value = ["rota/kept-until": .of(end)]
         #expect(try await decision("pruned", kept, at: .epoch) == .leave)
         #expect(try await decision("pruned", kept, at: end) == .remove)
@@ -145,6 +147,7 @@ import Vocabulary
             posting: []
         )
         let former = try #require(await store.run(RunID("r1")))
+        // `adopt` learns the outcome from the new run's record. Only the first takeover succeeds.
         let lossy = LossyStore(store: store)
         let run = try await lossy.adopt(former, as: RunID("r2"), by: NodeName("n1"), session)
         #expect(run?.values.pod?.name == "a-r1" && run?.session == session)

@@ -11,6 +11,9 @@ import Vocabulary
 @testable import Runner
 
 /// The term is the ``HoldDeadline``, until which the session does not count as dead.
+///
+/// While the end of a run is not recorded in the store, the term lasts until the session expires,
+/// at `trust.until` plus `trust.grace`. A restarted node can then still report that end.
 @Suite(.tags(.integration), .serialized)
 final class RunnerHoldTests {
     private let folder: TestFolder
@@ -102,6 +105,7 @@ final class RunnerHoldTests {
         await link.start(.shell(": > \(started); sleep 60"))
         try await requireEventually { FileStore.exists(started) }
         let now = SystemClock.monotonic
+        // The node's trust in its session ends now, so the runner stops the run.
         await link.rely(on: SessionTrust(session: trust.session, until: now, grace: .seconds(5)))
         try await requireEventually { await link.runs.isEmpty }
         #expect(try await termWithoutNode().hasPassed(at: now))

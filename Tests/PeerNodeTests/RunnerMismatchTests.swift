@@ -77,6 +77,7 @@ final class RunnerLagTests: Sendable {
         let late = RunOrder.shell("exit 3")
         await link.start(late)
         try await requireEventually { reports.withLock(\.count) == 2 }
+        // With a blocking mismatch the second run is returned unstarted; otherwise both run.
         let unstarted = reports.withLock { $0 }.filter { $0.exit == nil }
         #expect(
             unstarted.map(\.reason)
@@ -129,6 +130,7 @@ final class RunnerLagTests: Sendable {
             "0.1.0": 1, "0.2.0": 2, "0.3.0": 3, "0.4.0": 6, "0.5.0": 7,
         ]
         #expect(protocols[rotaVersion] == runnerProtocolVersions.newest)
+        // No other release has this protocol or a newer one.
         #expect(protocols.values.count { $0 >= runnerProtocolVersions.newest } == 1)
     }
 

@@ -16,7 +16,7 @@ final class ScriptedRunner: Sendable {
     private let state: Mutex<State>
     private let loop: EventLoop
 
-    /// All but greetings, in order.
+    /// All requests except `hello`, in order.
     var received: [RunnerRequest] { state.withLock(\.received) }
     var started: [RunID] {
         received.flatMap { request in

@@ -55,6 +55,7 @@ private final class ExporterFixture: Sendable {
         let exporter = fixture.exporter()
         // This is one more than a batch holds.
         for number in 0..<501 { exporter.add(ended: RunID("r\(number)")) }
+        // The collector is first unreachable, then unavailable, and finally accepts the spans.
         for status in [nil, 503, 200] {
             fixture.answer.withLock { $0 = status.map { ($0, "") } }
             #expect(await exporter.flush() == (status == 200))
@@ -74,7 +75,7 @@ private final class ExporterFixture: Sendable {
         _ sent: Int
     ) async {
         let exporter = fixture.exporter()
-        // Only a and b give a span.
+        // Only a and b give a span; the others are missing, corrupt, or lost with their node.
         for name in ["a", "pruned", "damaged", "taken over", "b"] {
             exporter.add(ended: RunID(name))
         }

@@ -15,6 +15,7 @@ import Vocabulary
     )
 
     @Test func `stops no other, and is remembered until it is replaced`() async throws {
+        // The single bytes [255] here and [1] below are values that cannot be decoded.
         try await store.post([.put("user/a", [255]), .put("user/b", Array("{}".utf8))])
         let found = try await Ledger(store).values(["user/a", "user/b", "user/c"])
         #expect(found.keys.sorted() == ["user/b"])
@@ -29,6 +30,7 @@ import Vocabulary
         let run = RunKey(job: UID("a"), scheduledTime: .epoch)
         let keys = [FlowStep.key(run.job, run.scheduledTime), RunQuota.key("acme")]
         try await store.post(keys.map { .put($0, [1]) })
+        // This quota is valid, and so must not be listed.
         try await store.post([RunQuota(running: 1, starts: nil).write(for: "mill")])
         #expect(try await store.steps(of: [run]) == [nil])
         try await store.reviewUnreadableEntries()

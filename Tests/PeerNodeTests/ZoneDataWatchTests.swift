@@ -31,6 +31,7 @@ import Vocabulary
         var watch = MissingZoneWatch()
         #expect(watch.newlyMissing(among: ["US/Pacific", "GB"]) == ["GB", "US/Pacific"])
         #expect(watch.newlyMissing(among: ["US/Pacific"]).isEmpty)
+        // `GB` was not missing at the last check, so it is reported again.
         #expect(watch.newlyMissing(among: ["GB", "US/Pacific"]) == ["GB"])
         // A check is due every ten seconds.
         let looks = [0, 5, 10, 19, 20].map { second in
@@ -48,6 +49,7 @@ import Vocabulary
         #expect(watch.newlyDiffering(among: alive).isEmpty)
         let updated = [node("n2", "2026a"), node("n3", "2026b")]
         #expect(watch.newlyDiffering(among: updated).map(\.release) == ["2026a"])
+        // Once `n2` has agreed with this node, its earlier release is reported again.
         #expect(watch.newlyDiffering(among: [node("n2", "2026b")]).isEmpty)
         #expect(watch.newlyDiffering(among: [node("n2", "2026a")]).map(\.name.text) == ["n2"])
     }

@@ -35,6 +35,7 @@ import Vocabulary
     @Test func `sees a call that hangs beside others that succeed`() {
         var health = ActivityHealth(threshold: .seconds(20))
         // A call hangs after twice the threshold (40 s), and a slow one after 60 times (1,200 s).
+        // Calls 0 and 1 are ordinary, and call 2 is slow. Call 0 hangs first, and call 2 later.
         let tickets = [false, false, true].map {
             health.begin(.storeCall("a"), isSlow: $0, at: at(0))
         }

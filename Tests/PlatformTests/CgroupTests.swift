@@ -26,6 +26,7 @@ final class CgroupTests: Sendable {
         let watch = Watch()
         let child = try ChildProcess.spawn(command, on: loop) { watch.add($0) }
         try await requireEventually { watch.result.exit == .code(0) }
+        // Both output streams close once the daemon has printed its pid.
         try await requireEventually { watch.result.closed.count == 2 }
         let snapshot = ProcessSnapshot()
         #expect(group.isPopulated && !child.isTreeGone(in: snapshot))
@@ -88,6 +89,10 @@ final class CgroupTests: Sendable {
         #expect(ProcessTree.signalOrder(of: members).map(\.processID) == [9, 2, 3])
     }
 
+    /// The shell gets TERM first, and its trap starts `sleep 0.3` while the 200 other processes may
+    /// still be waiting for their signal.
+    ///
+    /// `tidy` is printed only if that new process gets none.
     @Test(.needsCgroups, arguments: 1...3)
     func `a process that a shell starts in response to TERM is not sent TERM too`(
         round: Int
@@ -121,6 +126,7 @@ final class CgroupTests: Sendable {
     }
 
     @Test func `the process's own cgroup is found under any mount`() {
+        // `mount` is a line of /proc/self/mountinfo, and `group` is the cgroup v2 of the process.
         func own(_ mount: String, _ group: String) -> String? {
             let mounts = """
                 22 1 0:20 / /proc rw,relatime - proc proc rw
@@ -132,6 +138,7 @@ final class CgroupTests: Sendable {
         let unified = "31 1 0:27 / /sys/fs/cgroup rw,nosuid shared:9 - cgroup2 cgroup2 rw"
         #expect(own(unified, "/") == "/sys/fs/cgroup")
         #expect(own(unified, "/a.slice/rota") == "/sys/fs/cgroup/a.slice/rota")
+        // As in a container, this mount has the group /docker/ab as its root.
         let inside = "31 1 0:27 /docker/ab /sys/fs/cgroup rw - cgroup2 cgroup rw"
         #expect(own(inside, "/docker/ab") == "/sys/fs/cgroup")
         #expect(own(inside, "/docker/ab/x") == "/sys/fs/cgroup/x")

@@ -101,6 +101,7 @@ final class ChildProcessTests: Sendable {
         var command = ChildCommand(program: "/bin/sh", arguments: ["-c", "cat | wc -c; cat"])
         command.input = Array(repeating: 0x61, count: 1_000_000)
         #expect(try await run(command).text(.out) == "1000000\n")
+        // A child may exit without reading its input, and one that is given none reads its end.
         command.arguments = ["-c", "exit 0"]
         #expect(try await run(command).exit == .code(0))
         #expect(try await run("cat; echo end").text(.out) == "end\n")
@@ -109,6 +110,7 @@ final class ChildProcessTests: Sendable {
     @Test func `environment, folder and standard descriptors are all that is inherited`()
         async throws
     {
+        // The child must not inherit this variable, this descriptor or the ignored signal below.
         unsafe setenv("ROTA_LEAK", "1", 1)
         let leaked = unsafe open("/dev/null", O_RDONLY)
         defer { close(leaked) }
@@ -236,6 +238,7 @@ final class ChildProcessTests: Sendable {
         // In a process of its own: other tests open descriptors at the same time.
         await #expect(processExitsWith: .success) {
             let fixture = ChildProcessTests()
+            // A first child runs before the count, so that one-time descriptors are included.
             _ = try await fixture.run("true")
             let before = try ProcessResources.descriptors().count
             for _ in 0..<20 {
@@ -249,6 +252,7 @@ final class ChildProcessTests: Sendable {
             #expect(throws: SpawnError.self) {
                 try ChildProcess.spawn(.init(program: "/no/such"), on: fixture.loop) { _ in }
             }
+            // A child that is released while it still runs must be reaped too.
             let early = try fixture.spawn(.shell("sleep 0.1"), Watch())
             early.release()
             try await requireEventually { ProcessTable.entry(of: early.processID) == nil }

@@ -38,7 +38,8 @@ import Testing
         let target = try #require(receiver.localAddress)
         let buffer = DatagramBuffer(maxLength: Self.longest)
         #expect(buffer.receive(from: receiver) == .nothing)
-        // More than fit one call, of all lengths; the second time shorter ones than the first.
+        // 70 datagrams need several calls of at most 32. The factor 37 spreads their lengths, which
+        // stay shorter in the second round, so that bytes left over from the first would show.
         for round in 0..<2 {
             var sent: [[UInt8]: SocketAddress?] = [:]
             for number in 0..<70 {

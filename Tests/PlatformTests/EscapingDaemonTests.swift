@@ -41,9 +41,10 @@ final class StrayTests: Sendable {
             try await requireEventually { watch.result.closed.count == 2 }
             let daemon = try #require(Int32(watch.result.text(.out).dropLast()))
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
+            // The daemon has dropped the marker, but still counts as part of the run.
             try #require(ProcessTable.variable(ProcessMarker.variable, of: daemon) == nil)
             try #require(!child.isTreeGone())
-            child.endTree(.terminate)
+            child.endTree(.terminate)  // The daemon ignores this.
             try #require(!child.isTreeGone())
             child.endTree(.kill)
             try await requireEventually { child.isTreeGone() }
@@ -63,6 +64,7 @@ final class StrayTests: Sendable {
             let watches = (0..<20).map { _ in Watch() }
             var children: [ChildProcess] = []
             for (number, watch) in watches.enumerated() {
+                // Each leader leaves an orphaned `sleep`, and exits with its own number.
                 let script = "sh -c 'sleep 0.05 & exit 0'; exit \(number)"
                 var command = ChildCommand.shell(script)
                 command.marker = ProcessMarker("01LEADER\(number)")

@@ -15,7 +15,7 @@ import Testing
             }
         }
         mailbox.close()
-        mailbox.post((0, -1))
+        mailbox.post((0, -1))  // A closed mailbox drops this.
         let all = Array(0..<5_000)
         #expect(await read == [0: all, 1: all, 2: all])
     }
@@ -58,6 +58,7 @@ import Testing
     @Test func `wakes a reader on a loop without another thread`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
+        // If a sleep ended by way of the preferred executor, the pool would count a job.
         let pool = CountingPool()
         await withTaskExecutorPreference(pool) {
             await loop.run {

@@ -45,6 +45,7 @@ import Testing
             entry(103, in: 100, of: 100, isZombie: true), entry(200, in: 200, of: 10),
             entry(201, in: 200, of: 200), entry(10, in: 10, of: 1),
         ])
+        // The zombie 103 counts among all processes, but not among the members.
         #expect(members(&tree, snapshot) == [100, 101, 102])
         #expect(tree.allProcesses(in: snapshot).map(\.processID) == [100, 101, 102, 103])
     }
@@ -68,6 +69,8 @@ import Testing
             ],
             marks: [100: mark, 110: mark, 120: otherMark]
         )
+        // 110 has the run's mark and 111 is its child. 100 has exited, 120 and its child belong to
+        // another run, and 130 has no mark.
         #expect(members(&tree, snapshot) == [110, 111])
     }
 

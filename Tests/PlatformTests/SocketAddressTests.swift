@@ -2,8 +2,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Guards against bytes in the wrong order or the wrong half, a kind of address that is missed, an
-/// IPv4 host that is another one when it is seen from IPv6.
+/// Checks the byte order and the kinds of addresses, and that an IPv4 host is the same over IPv6.
 @Suite struct `A socket address` {
     @Test(arguments: [
         ("192.0.2.1:7946", "192.0.2.1:7946"), ("0.0.0.0:0", "0.0.0.0:0"),
@@ -12,7 +11,7 @@ import Testing
         ("[2001:DB8:0:0:0:0:0:1]:7946", "[2001:db8::1]:7946"),
         ("[1:2:3:4:5:6:7:8]:9", "[1:2:3:4:5:6:7:8]:9"),
         ("[ffff:ffff:ffff:ffff:0:ffff:ffff:ffff]:9", "[ffff:ffff:ffff:ffff:0:ffff:ffff:ffff]:9"),
-        // One host, whichever kind of socket saw it.
+        // An IPv4-mapped address (`::ffff:`) is the IPv4 host; without `ffff` it stays IPv6.
         ("[::ffff:192.0.2.1]:7946", "192.0.2.1:7946"), ("[::ffff:c000:201]:7946", "192.0.2.1:7946"),
         ("[::192.0.2.1]:7946", "[::192.0.2.1]:7946"),
     ])
@@ -42,6 +41,8 @@ import Testing
     }
 
     @Test(arguments: [
+        // Loopback is 127.0.0.0/8 and ::1, link-local is 169.254.0.0/16 and fe80::/10, and the
+        // wildcard is all zeros. The rows without `true` lie outside these ranges.
         ("127.0.0.1:1", true, false, false), ("127.255.0.9:1", true, false, false),
         ("128.0.0.1:1", false, false, false), ("[::1]:1", true, false, false),
         ("[::2]:1", false, false, false), ("[1::1]:1", false, false, false),

@@ -70,6 +70,7 @@ final class SpawnTests: Sendable {
         let (uid, gid) = (user.userID, user.groupID)
         #expect(lines.first == "nobody")
         #expect(Set(lines[1].split(separator: " ").compactMap { UInt32($0) }) == Set(user.groups))
+        // Each line has the real, effective, saved and file system id.
         #expect(lines[2] == "Uid:\t\(uid)\t\(uid)\t\(uid)\t\(uid)")
         #expect(lines[3] == "Gid:\t\(gid)\t\(gid)\t\(gid)\t\(gid)")
         #expect(geteuid() == 0, "the user of this process has not changed")
@@ -79,6 +80,7 @@ final class SpawnTests: Sendable {
         var command = ChildCommand(program: "/bin/true", directory: "/root")
         command.identity = try HostUser.named("nobody")
         #expect(refusal(command) == .directoryRefused("/root"))
+        // The program is also checked as that user: only its owner, root, may execute this one.
         let folder = NSTemporaryDirectory() + "rota-\(UUID().uuidString)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
@@ -120,6 +122,7 @@ final class SpawnTests: Sendable {
     }
 
     @Test func `a child dies with the thread that started it, if that is requested`() async throws {
+        // `exit` is how the child ends when that thread does; with `nil` it lives until SIGTERM.
         for (endsWithItsStarter, exit) in [(true, ChildExit.signal(SIGKILL)), (false, nil)] {
             let starter = EventLoop(name: "starter")
             let watch = Watch()
@@ -194,6 +197,7 @@ final class SpawnTests: Sendable {
         }
     }
 
+    /// Runs `command` until it has exited and both of its output streams are closed.
     func run(_ command: ChildCommand) async throws -> Watch.Result {
         let watch = Watch()
         let child = try ChildProcess.spawn(command, on: loop) { watch.add($0) }

@@ -13,6 +13,7 @@ import Testing
     }
 
     @Test(arguments: [
+        // Nobody leaves, so `limit` callers are admitted: the urgent one, then others by arrival.
         (1, ["renewal"]), (2, ["renewal", "chain"]), (3, ["renewal", "chain", "timer"]),
         (5, ["renewal", "chain", "timer", "upkeep", "claim"]),
     ])
@@ -52,6 +53,7 @@ import Testing
             )
         }
         entries.forEach(pool.giveBack)
+        // Each connection has a server process, and only that of the kept one must remain.
         let observer = try connect()
         let count = Step(
             "SELECT count(*) FROM pg_stat_activity WHERE pid=ANY($1)",

@@ -87,6 +87,7 @@ private func process(of connection: Connection) throws -> Int64 {
 
     @Test(.tags(.integration)) func `does not support U+0000 in texts`() throws {
         let rows = try connect().run([Step("SELECT $1", [.text("a\0b\0")])], until: soon())
+        // PostgreSQL cannot store U+0000 in text, so each is sent as the replacement character.
         #expect(rows[0].first?.text(0) == "a\u{FFFD}b\u{FFFD}")
     }
 
@@ -142,6 +143,7 @@ private func process(of connection: Connection) throws -> Int64 {
     @Test(.tags(.integration)) func `that the server ends says why`() throws {
         let (connection, other) = (try connect(), try connect())
         let number = try process(of: connection)
+        // The server waits up to 10,000 ms for the process to end, and returns whether it has.
         let end = Step("SELECT pg_terminate_backend($1::int4, 10000)", [.integer(number)])
         #expect(try other.run([end], until: soon())[0].first?.flag(0) == true)
         let error = #expect(throws: PostgresError.self) {

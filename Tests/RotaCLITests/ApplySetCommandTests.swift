@@ -6,6 +6,9 @@ import Vocabulary
 @Suite struct `The option --set` {
     private static let follower = "{name: a, spec: {shell: x, pool: theirs}}"
 
+    /// A master that answers every request with a plan to delete `a`, plus the JSON `members`.
+    ///
+    /// A master that supports sets confirms the set in the member `set`.
     private func fake(answering members: String, file: String = follower) -> FakeSystem {
         let plan =
             #"{"rev":"1.2","results":[{"kind":"job","name":"a","action":"delete"}]\#(members)}"#
@@ -40,6 +43,7 @@ import Vocabulary
         let check = "apply --check -f jobs.yaml --prune --prune-kind pool"
         #expect(await fake(answering: "").rota(line: check) == .failed)
         #expect(await fake(answering: "").rota(line: check + " --set shop") == .done)
+        // A manifest that names a different set than `--set` is an error.
         let other = fake(answering: "", file: "{name: a, set: bank, spec: {shell: x}}")
         #expect(await other.rota(line: "apply --check -f jobs.yaml --set shop") == .failed)
     }
@@ -51,6 +55,7 @@ import Vocabulary
     }
 
     @Test func `filters an export, which keeps the set field`() async {
+        // The pool `a` is in the set `shop`, `b` is in `bank`, and `c` is in no set.
         let objects = [#""a","set":"shop""#, #""b","set":"bank""#, #""c""#]
             .map { #"{"name":\#($0),"spec":{"limit":1}}"# }
         let page = Canned.json(Canned.list(objects.joined(separator: ",")))

@@ -27,11 +27,13 @@ import Vocabulary
         return FakeSystem(files: files, answer: routes)
     }
 
+    /// `diff` exits with 2 (`usage`) on errors, because its 1 means that something would change.
     @Test(arguments: [("apply", ExitCode.failed), ("diff", .usage), ("apply --check", .failed)])
     func `are refused before they are sent`(command: String, code: ExitCode) async {
         let fake = FakeSystem(files: ["/all.json": Wire.json(.array(Self.jobs))])
         #expect(await fake.rota(line: command + " -f /all.json") == code)
         #expect(fake.calls.isEmpty)
+        // The total is a little over 4,250,000 bytes, so only its first digits are matched.
         for words in ["total 4250", "at most 4194304", "in batches"] {
             #expect(fake.transcript.contains(words))
         }
@@ -58,6 +60,7 @@ import Vocabulary
             let text = try #require(fake.file("/out/part-\(number).yaml"))
             return try YAML.parse(Array(text.utf8)).map { $0.text("name") }
         }
+        // Each job is larger than the 512 KiB of a part, so it gets a part of its own.
         #expect(names == [["p"], ["j5"], ["j4"], ["j3"], ["j2"], ["j1"]])
         #expect(fake.output.isEmpty)
     }

@@ -29,6 +29,7 @@ import Vocabulary
 
     @Test(arguments: ["apply -f /jobs/a.yaml", "apply -f /jobs/", "job add -f /jobs/a.yaml"])
     func `are sent verbatim, and are not mistaken for manifests`(line: String) async throws {
+        // The byte order mark and the CRLF must survive, and so must the spelling of `1.0`.
         let text = "\u{FEFF}level: 3\r\n"
         let fake = fake(
             "{script: {file: ./run.sh}, files: {a/b: {file: conf/app.yaml}, c: 1.0}}",
@@ -82,6 +83,7 @@ import Vocabulary
         let lines = fake.output.split(separator: "\n")
         #expect(lines.count == faults.count, "\(fake.output)")
         #expect(zip(lines, faults).allSatisfy { $0.contains($1) }, "\(fake.output)")
+        // Job b comes after a, which counts as defined here although its manifest has faults.
         #expect(!fake.errors.contains("whether the cluster has job/a"))
     }
 
@@ -115,6 +117,7 @@ import Vocabulary
 
     @Test func `are named if they could be broken manifests`() async {
         let fake = fake("{command: x, files: {b: {file: b.yaml}}}", files: ["/jobs/b.yaml": "a: ["])
+        // Named with `-f`, b.yaml must be a manifest; found in a folder, it is only an attachment.
         #expect(await fake.rota(line: "apply -f /jobs/a.yaml -f /jobs/b.yaml") == .failed)
         #expect(fake.calls.isEmpty)
         #expect(await fake.rota(line: "apply -f /jobs") == .done, "\(fake.errors)")
@@ -134,6 +137,7 @@ import Vocabulary
         let fake = fake("x")
         #expect(await fake.rota(line: "job add a --script /jobs/run.sh") == .done)
         #expect(try sentTask(fake) == ["script": .string(Self.script)])
+        // `--script` cannot be combined with these options.
         for other in ["--shell x", "--argv /x", "--shell-program /x", "--http http://a/"] {
             #expect(await fake.rota(line: "job add a --script /jobs/run.sh \(other)") == .usage)
         }

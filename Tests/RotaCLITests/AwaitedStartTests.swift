@@ -11,6 +11,7 @@ import Testing
 
     private let unavailable = Canned.problem(503, "The store cannot be reached")
     private let empty = Canned.json(Canned.list())
+    /// The lists of runs with the failed first attempt, and with its successful retry.
     private let first = Canned.json(Canned.list(Canned.run("failed")))
     private let retried = Canned.json(Canned.list(Canned.run("succeeded", id: second, attempt: 2)))
 
@@ -39,6 +40,7 @@ import Testing
         await system.rota("job", "run", "etl", "--wait", "--timeout", "10m")
     }
 
+    /// The job's graph, in which it has `state` and no run.
     private func step(_ state: String) -> ClientResponse {
         Canned.json(Canned.list(#"{"name":"etl","state":"\#(state)","run":null}"#))
     }
@@ -50,6 +52,7 @@ import Testing
             "POST /v1/jobs/b/runs": [Canned.json(#"{"run":"\#(Self.second)"}"#, status: 201)],
             Self.runs: [first], Self.starts: [empty],
         ]
+        // `people` gets the default output, and `program` below only the names of the runs.
         let people = master(answers)
         #expect(await people.rota(line: "job run etl b --wait") == .runFailed)
         #expect(people.calls.map(\.method).prefix(4) == ["GET", "GET", "POST", "POST"])
@@ -62,6 +65,7 @@ import Testing
     }
 
     @Test func `an unanswered request does not rule out a retry`() async {
+        // While either the runs or the starts cannot be listed, the wait for the retry goes on.
         let noRuns = master([
             Self.runs: [first, unavailable, unavailable, unavailable, retried],
             Self.starts: [empty],

@@ -87,6 +87,7 @@ import Vocabulary
     }
 
     @Test func `is restored without a warning about the tenant that was missing before`() async {
+        // This header normally causes a note, but the restore may have created the tenant since.
         let headers = [(name: "rota-no-tenant", value: "shop")]
         let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))
         let fake = FakeSystem(answer: { _ in begun })
@@ -116,6 +117,7 @@ import Vocabulary
         for kind in ManifestKind.allCases {
             #expect(people.output.contains(" 2 \(kind.plural), "))
             #expect(answer?[kind.plural] == 2)
+            // The note on encrypted values suggests listing only the kinds that can have any.
             for errors in [people.errors, programs.errors] {
                 #expect(errors.contains("rota \(kind.rawValue) list") == kind.hasEncryptedValues)
             }

@@ -6,6 +6,7 @@ import Testing
 import Vocabulary
 
 @Suite struct BatchTests {
+    /// Valid and invalid questions, one on each line; their answers are in `batch.txt`.
     private static let questions = #"""
         {"expr":"*/5 * * * *","after":"2026-11-21T05:00:00Z","n":3}
         {"expr":"0 3 * * *","tz":"UTC","before":"2026-11-21T03:00:00Z","n":2}
@@ -64,6 +65,7 @@ import Vocabulary
     }
 
     @Test func `an endless line is refused and does not fill the memory`() async {
+        // The line has 3 MiB, and the limit is 64 KiB. The line after it is still answered.
         let long = String(repeating: "x", count: 3 << 20)
         let output = await run(
             "\(long)\n{\"expr\":\"* * * * *\",\"after\":\"2026-11-21T05:00:00Z\"}\n"

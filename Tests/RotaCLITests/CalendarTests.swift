@@ -7,6 +7,8 @@ import Vocabulary
 
 /// Calendars on the command line, as golden transcripts; and what a schedule does, in words.
 @Suite struct CalendarTests {
+    /// Nine days off (休) for the Spring Festival, a working Saturday (班) before
+    /// them, a yearly Labour Day, and a meeting that is not an all-day event.
     private static let file = """
         BEGIN:VCALENDAR
         VERSION:2.0
@@ -116,6 +118,7 @@ import Vocabulary
         let line = "calendar import /de.ics --name holidays --workweek --yes"
         #expect(await fake.rota(line: line) == .done)
         #expect(fake.errors.contains(#"1 of "Observance", 1 of "Public holiday""#))
+        // Only events that match are excluded from the workdays, so Christmas Eve stays one.
         #expect(await fake.rota(line: line + " --exclude-matching Public") == .done)
         let sent = fake.calls.last.flatMap { try? JSON.parse($0.body) }
         #expect(sent?["items"]?.array?.first?["spec"]?["exclude"] == ["2026-12-25"])

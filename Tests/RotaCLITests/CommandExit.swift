@@ -12,6 +12,7 @@ struct CommandExit {
 
     static let named: [Self] = [
         Self(code: .failed, meaning: "something would change", commands: ["diff"]),
+        // `diff` uses 1 for differences, so its failures get the code of a usage error.
         Self(code: .usage, meaning: "also what is 1 for other commands", commands: ["diff"]),
         Self(
             code: .failed,

@@ -19,6 +19,7 @@ import Testing
             "-"
         )
         await fake.rota("context", "add", "test", "--url", "http://t1", "--tenant", "qa")
+        // The next two commands are mistakes: "acme" exists already, and "tset" is a typo.
         await fake.rota("context", "add", "acme", "--url", "http://t1")
         await fake.rota("context", "use", "tset")
         await fake.rota("context", "use", "test")
@@ -57,6 +58,7 @@ import Testing
         await fake.rota("job", "list")
         await fake.rota("job", "list", "--url", "http://elsewhere")
         await fake.rota("job", "list", "--url", "http://m1")
+        // The context's token is sent only to its own master, m1, even if --url names that.
         let signed = fake.calls.map { $0.headers.contains { $0.name == "Authorization" } }
         #expect(signed == [true, false, true])
     }
@@ -74,6 +76,7 @@ import Testing
         await fake.rota("__complete", "--", "jo")
         await fake.rota("__complete", "--", "job", "")
         #expect(fake.calls.isEmpty)
+        // Names of jobs, nodes and runs need a request; file names and states do not.
         await fake.rota("__complete", "--", "job", "show", "et")
         await fake.rota("__complete", "--", "node", "drain", "")
         await fake.rota("__complete", "--", "apply", "-f", "")

@@ -101,7 +101,8 @@ import Vocabulary
             ]
             jobs["mine"] = ["schedule": "0 3 * * *", "shell": "/opt/report.sh east"]
         }
-        // The south line is recognized as `opt-report-2`. The east line does not take over `mine`.
+        // The south line is recognized as `opt-report-2`, whose `runuser` form older releases
+        // wrote. The east line does not take over `mine`, since an import gives no such name.
         let crontab = "0 2 * * * games /opt/report.sh south\n0 3 * * * games /opt/report.sh east\n"
         let fake = system(crontab)
         await fake.rota("job", "import", "crontab", "--user-field", "--yes")
@@ -158,6 +159,7 @@ import Vocabulary
         #expect(await user("games") == ["games", "games"])
         #expect(await user("root") == [nil, "root"])
         #expect(await user("root", "--user", "games") == ["games", "games"])
+        // `--user` refuses a number, so no job is printed.
         #expect(await user("root", "--user", "0") == [nil, nil])
     }
 

@@ -35,6 +35,7 @@ import Testing
             ])
         )
         await fake.rota("job", "next", "etl", "--from", date, "--zone", zone)
+        // The first command sends the instant to the master. With `--expr` it is computed locally.
         let from = first.replacing(":", with: "%3A")
         #expect(fake.calls.first?.url.contains("from=\(from)") == true, "\(fake.transcript)")
         await fake.rota(

@@ -17,6 +17,7 @@ import Vocabulary
     }
 
     @Test func `fails if too few ports are free`() {
+        // A master and a node need four ports, but only three are free, or two exist.
         #expect(DevPlan(in: "/d", nodes: 1, from: 8_480) { $0 < 8_483 } == nil)
         #expect(DevPlan(in: "/d", nodes: 1, from: 65_534) { _ in true } == nil)
     }
@@ -43,7 +44,7 @@ import Vocabulary
 
     @Test func `has every node that its folder has had`() {
         #expect(DevPlan.nodeCount(among: ["token", "m1"]) == 0)
-        // The highest node number counts, up to the limit of 9 nodes.
+        // The highest node number counts; `n77` is ignored, since there are at most 9 nodes.
         #expect(DevPlan.nodeCount(among: ["n1", "n3", "m1", "n77"]) == 3)
     }
 }
@@ -88,6 +89,7 @@ import Vocabulary
         #expect(
             await usesDevCluster([], fake(variables.merging(["ROTA_CONTEXT": "rota-dev"]) { $1 }))
         )
+        // ROTA_TOKEN alone selects no other cluster.
         #expect(await usesDevCluster([], fake(["ROTA_TOKEN": "one of its own"])))
     }
 
@@ -99,6 +101,7 @@ import Vocabulary
         )
         #expect(await !usesDevCluster([], fake))
         #expect(await usesDevCluster(["--context", "rota-dev"], fake))
+        // `context use` would save it as the current context.
         #expect(
             await RotaProgram.run(["context", "use", "rota-dev"], in: system(fake)) == .conflict
         )

@@ -22,6 +22,7 @@ import Vocabulary
         kind: ManifestKind
     ) async {
         let printed = "\(kind.rawValue)/a"
+        // `rm job/a` deletes the job `a`, or the job called `job/a` if there is one.
         for name in ["a", printed] {
             let fake = fake(with: name, of: kind)
             #expect(
@@ -66,6 +67,7 @@ import Vocabulary
     @Test func `that is deleted with a tenant is named in the confirmation prompt`() async {
         let fake = FakeSystem()
         #expect(await fake.rota(line: "tenant rm shop") == .refused)
+        // The prompt names only the supporting kinds, such as channels, which go with the tenant.
         for kind in ManifestKind.allCases {
             #expect(
                 fake.errors.contains(kind.plural) == (kind.objectKind.owner == .tenantSupporting)

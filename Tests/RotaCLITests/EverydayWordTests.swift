@@ -54,6 +54,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row has a command line, a hint, and whether the hint is printed. The job is
+        // paused, and the local time zone is not UTC.
         ("run list etl", "rota run list --job JOB", true),
         ("run list --state failed", "use --failed", true),
         ("run list --failed", "use --failed", false),
@@ -64,7 +66,7 @@ import Vocabulary
     func `gets a hint where it may mislead`(line: String, hint: String, isGiven: Bool) async {
         let pause = #""paused":{"since":"2026-11-20T00:00:00Z"}"#
         let job = Canned.job("etl").replacing(#""paused":null"#, with: pause)
-        // One answer serves as the job and as an empty list.
+        // Every request gets the job with an added empty `items`, which also reads as a list.
         let answer = Canned.json(#"{"items":[],"# + job.dropFirst())
         let fake = FakeSystem(environment: ["TZ": "Asia/Shanghai"], answer: { _ in answer })
         await fake.rota(line: line)

@@ -42,6 +42,7 @@ final class FakeSystem: Sendable {
         chunks: @escaping @Sendable (APICall) -> [String] = { _ in [] },
         answer: @escaping Answer = { _ throws(APITransportError) in throw .unreachable("refused") }
     ) {
+        // A `nil` in `environment` removes one of these defaults.
         self.environment = ["HOME": "/home/li", "TZ": "UTC", "ROTA_URL": "http://m1"]
             .merging(environment) { $1 }.compactMapValues { $0 }
         self.answer = answer
@@ -53,7 +54,7 @@ final class FakeSystem: Sendable {
         }
     }
 
-    /// What streams give, one after the other, and then nothing more.
+    /// Gives the first stream the first list of chunks, and so on; further streams get none.
     static func inTurn(_ chunks: [[String]]) -> @Sendable (APICall) -> [String] {
         let streams = Mutex(0)
         return { _ in
@@ -134,6 +135,7 @@ extension FakeSystem: CommandTerminal {
 
     func readHidden() throws(SystemError) -> [UInt8] { try read(limit: .max) }
 
+    /// Acts as the editor: applies `State.edit` to the file in the first argument.
     func run(_ line: String, arguments: [String]) throws(SystemError) -> Int32 {
         let (path, edit) = state.withLock { (arguments[0], $0.edit) }
         let text = edit(file(path) ?? "")
@@ -145,7 +147,7 @@ extension FakeSystem: CommandTerminal {
 extension FakeSystem: CommandFiles {
     func read(_ path: String) throws(SystemError) -> [UInt8] {
         guard let file = state.withLock({ $0.files[path] }) else {
-            throw SystemError(code: 2, while: "open \(path)")
+            throw SystemError(code: 2, while: "open \(path)")  // ENOENT
         }
         return file.bytes
     }

@@ -56,6 +56,7 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "import-without-image.txt")
     }
 
+    /// Each row has the action and diff line that the master reports, and whether a pause is sent.
     @Test(arguments: [
         ("create", "", true), ("unchanged", "", false), ("update", "schedule: a → b", false),
         ("update", "shell.argv: a → b", true), ("update", "where: a → (default)", true),

@@ -84,6 +84,7 @@ import Vocabulary
         "DELETE /v1/jobs/hello": Canned.json("", status: 204, revision: "1.19"),
         "POST /v1/jobs/etl:pause": Canned.json(Canned.job("etl"), revision: "1.18"),
         "POST /v1/jobs/hello:pause": Canned.json(Canned.job("hello"), revision: "1.19"),
+        // The longest matching route answers, so `gone` passes a dry run and then is missing.
         "POST /v1/jobs/gone:pause": Canned.missing,
         "POST /v1/jobs/gone:pause?dry_run": Canned.json(Canned.job("gone")),
         "POST /v1/jobs/etl:resume": Canned.json(Canned.job("etl"), revision: "1.18"),

@@ -27,6 +27,7 @@ import Testing
 
     @Test(
         arguments: [
+            // The words typed, and the jobs meant. `job/odd` is a name, so its `job/` is no kind.
             (["web1/*"], ["web1/a", "web1/b/c"]),
             (["*/a", "web1/*"], ["web1/a", "web10/a", "web1/b/c"]),
             (["web?/a"], ["web1/a"]), (["job/etl"], ["etl"]), (["job/odd"], ["job/odd"]),
@@ -47,6 +48,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func `followers are deleted first, and only another's edit stops that`(isEdited: Bool) async {
+        // The `after` field of each job, in its three forms; together they order c1 to c4.
         let afters = ["c2": #""c1""#, "c3": #"["c1","c2"]"#, "c4": #"{"c3":"failed"}"#]
         // Each deletion raises the version of the other jobs. If `isEdited`, c1 gets a new owner
         // too.

@@ -85,7 +85,7 @@ import Vocabulary
         master.change(to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3}}"#)
         let before = fake.calls.count { $0.method == "PUT" }
         #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .conflict)
-        // Once more, and after another change: the question stays.
+        // The conflict remains on a second attempt, and after an unrelated change to the job.
         #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .conflict)
         master.change(
             to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3},"timeout":"1m"}"#
@@ -96,6 +96,7 @@ import Vocabulary
         fake.state.withLock { state in
             state.edit = { text in
                 seen.withLock { $0 = text }
+                // Deleting the marker lines resolves the conflict in favor of this edit.
                 return text.split(separator: "\n").filter { !$0.hasPrefix("# CONFLICT") }
                     .joined(separator: "\n")
             }
@@ -129,6 +130,7 @@ import Vocabulary
             master.change(to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3}}"#)
             fake.state.withLock { $0.edit = save }
             #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .conflict)
+            // Restore the original spec for the next round.
             master.change(to: #"{"owner":"ops","schedule":"0 3 * * *","retries":{"limit":2}}"#)
         }
     }

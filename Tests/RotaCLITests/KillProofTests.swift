@@ -41,11 +41,13 @@ import Vocabulary
     @Test(arguments: ["lost", "killed"])
     func `fails if the run ends unconfirmed meanwhile`(state: String) async {
         let open = run("running")
+        // The run is open for the first look, the kill and one poll, and has ended at the next.
         let fake = master(open, open, open, run(state, unconfirmed: Self.doubt))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
         #expect(!fake.output.contains("has ended"))
     }
 
+    /// One id and several ids take different paths through the command.
     @Test(arguments: [Canned.runID, "\(Canned.runID) 01JD8ZQ4V0000000000000000C"])
     func `also waits for a run that takes over the Pod meanwhile`(ids: String) async {
         let next = "01JD8ZQ4V0000000000000000B"

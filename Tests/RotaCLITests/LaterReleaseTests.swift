@@ -1,6 +1,7 @@
 import RotaCLI
 import Testing
 
+/// In these responses, `later` stands for a field that this release does not know.
 @Suite struct `In a later release's response` {
     @Test func `an unknown action is shown, and counts as a change`() async {
         let plan = #"{"results":[{"kind":"job","name":"a","action":"rename","diff":["to b"]}]}"#
@@ -8,6 +9,7 @@ import Testing
             files: ["/a.yaml": "name: a\nspec: {shell: date}\n"],
             answer: Canned.routes(["POST /v1/apply": Canned.json(plan)])
         )
+        // `diff` exits with a failure if there is any change.
         #expect(await fake.rota(line: "diff -f /a.yaml") == .failed)
         #expect(fake.output == "  ? job/a  to b\n")
     }

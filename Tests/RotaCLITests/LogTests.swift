@@ -96,6 +96,7 @@ import Vocabulary
     @Test func `a log is resumed once its master is back`() async {
         // Status 0 stands for a refused connection.
         for status in [0, 503] {
+            // The first stream is cut, three requests fail, and the fifth gets the rest.
             let trouble = FlakyMaster(calls: 1..<4) { () throws(APITransportError) in
                 guard status > 0 else { throw .unreachable("refused") }
                 return Canned.problem(status, "Starting")
@@ -123,6 +124,7 @@ import Vocabulary
         let lost = FlakyMaster(calls: 1..<1_000, never.failure)
         let other = following(lost, chunks: [[Self.line(0, "one"), "CUT"]])
         #expect(await other.rota("run", "logs", id, "-f") == .unreachable)
+        // Once a master has answered, the client gives up after 60 failures in a row.
         #expect((50...70).contains(other.calls.count))
     }
 
@@ -165,6 +167,7 @@ import Vocabulary
     }
 
     @Test func `a search reports what it has scanned`() async {
+        /// A master that returns one hit for each of `streams`, out of `count` matches in all.
         func hits(_ streams: [String], count: Int) -> FakeSystem {
             let lines = streams.enumerated().map { number, stream in
                 #"{"o":\#(number),"t":"2026-11-20T12:00:00Z","s":"\#(stream)","l":"x\#(number)"}"#

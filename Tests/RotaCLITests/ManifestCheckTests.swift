@@ -42,6 +42,8 @@ import Vocabulary
         let answer = try JSON.parse(Array(fake.output.utf8))
         let faults = answer.items("faults")
         #expect(answer["valid"] == false)
+        // The unreadable file, the second definition of job/a, the misspelled field, and the pool
+        // without a limit, which is the second document of its file.
         #expect(faults.map { $0.text("file") } == ["b", "c", "a", "c"].map { "/bad/\($0).yaml" })
         #expect(faults.last?["document"] == 2)
         #expect(faults.last?["object"] == "pool/c")
@@ -49,9 +51,11 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row has the arguments after `-f`, and the beginning of the error.
         ("/good --prune-kind policy", "No manifest defines a policy, so every policy would be"),
         ("/good/tenant.yaml --prune", "No manifest defines a job, so every job would be"),
         (
+            // Job `a` uses the pool `db`, which no manifest defines and so would be pruned.
             "/good -f /pools --prune-kind pool",
             "/good/a.yaml: job/a: spec: this refers to pool/db, "
         ),
@@ -84,6 +88,7 @@ import Vocabulary
 
     private let fake = FakeSystem(
         answer: Canned.routes([
+            // This master lists only jobs and calendars; it has no route for policies.
             "GET /v1/jobs": Canned.json(Canned.list(Canned.job("a"))),
             "GET /v1/calendars": Canned.json(Canned.list()),
         ])

@@ -41,6 +41,7 @@ import Testing
     }
 
     @Test func `only says so in a script, or where that is its purpose`() async {
+        // Neither asks: the first has no terminal for input, and `tenant` commands may create one.
         let cases: [(String, Set<Terminal.Stream>)] = [
             ("user add ada --tenant shpo", [.errors]), ("tenant set shpo", [.input, .errors]),
         ]

@@ -47,6 +47,7 @@ import Vocabulary
         )
         #expect(await fake.rota(line: "apply -f - -o json") == .failed)
         let told = try JSON.parse(Array(fake.errors.utf8)).items("errors")
+        // The errors point at the second manifest, at the first, and at the list as a whole.
         #expect(told.map { $0["object"] } == ["job/b", "job/a", nil])
     }
 }

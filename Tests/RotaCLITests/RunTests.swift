@@ -86,7 +86,7 @@ import Vocabulary
         )
         #expect(await waits.rota("job", "run", "etl", "--wait") == .done)
         #expect(waits.transcript.contains("attempt 1 failed, exit 3; waiting a second"))
-        // Claimed between the read of runs and the read of starts.
+        // Attempt 2 is claimed between the reads of runs and of starts, so neither shows it.
         let quick = script(
             routes.merging([
                 "GET /v1/jobs/etl/runs": [first, first, Canned.json(Canned.list(later))],
@@ -94,6 +94,7 @@ import Vocabulary
             ]) { $1 }
         )
         #expect(await quick.rota("job", "run", "etl", "--wait") == .done)
+        // No further attempt is waiting or ever appears, so the failure is final.
         let last = script(
             routes.merging([
                 "GET /v1/jobs/etl/runs": [first], "GET /v1/triggers": [none],
@@ -190,6 +191,7 @@ import Vocabulary
             chunks: [
                 // Each inner array is one connection, which "CUT" breaks. A new connection sends
                 // the lines at the last offset again, and those must not be printed twice.
+                // The first connection delivers the line "two" split over two chunks.
                 [line(0, "one") + line(3, "two").dropLast(7), "\"two\"}\n" + line(6, ""), "CUT"],
                 // Empty lines share an offset where newlines are not counted.
                 [
@@ -290,6 +292,8 @@ import Vocabulary
             ],
             "POST /v1/runs/\(id):kill": [open], "POST /v1/runs/\(id):retry": [pendingStart],
         ])
+        // Each kill reads the run once, and the first two are not confirmed. The fourth waits, and
+        // reads it twice more until it is killed. The fifth finds that it has ended already.
         #expect(await fake.rota("kill", id) == .refused)
         fake.state.withLock { state in
             state.terminals = [.input, .errors]

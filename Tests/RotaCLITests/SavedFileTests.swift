@@ -100,6 +100,7 @@ import Vocabulary
         #expect(answers[1].contains("there is no field zone: did you mean tz?"))
         #expect(answers[2].contains("there is no field count: did you mean n?"))
         #expect(answers[3].contains("the line is blank"))
+        // A field that resembles no known one, such as `id`, is ignored and only mentioned.
         #expect(answers[4] == #"{"next":["2030-01-01T00:00:00Z"]}"#)
         #expect(fake.errors.contains(#""id""#))
     }

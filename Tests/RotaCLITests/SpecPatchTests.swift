@@ -135,8 +135,10 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
 
     @Test(arguments: [
         ("retries.backoff=5s", #"{"retries":{"limit":3,"backoff":"5s"}}"#),
+        // An empty value removes the key.
         ("retries.limit=", #"{"retries":{"limit":null}}"#),
         ("shell.user=backup", #"{"shell":{"command":"date","user":"backup"}}"#),
+        // `argv` is an alternative to `command`, so the old command is not kept.
         ("shell.argv=/bin/true", #"{"shell":{"argv":["/bin/true"]}}"#),
         ("owner=ada", #"{"owner":"ada"}"#),
     ])
@@ -157,6 +159,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
     @Test(arguments: [
         ("job set etl retr", "retries= retries.limit= retries.backoff= retries.backoff_limit="),
         ("job set etl owner=x where", "where.tags= where.nodes="),
+        // Bash splits `owner=t` into three words; `t` is a value, so no keys are offered.
         ("job set etl owner = t", ""),
         ("tenant set shop t", "time_zone= timeout= tokens= templates= timers="),
     ])

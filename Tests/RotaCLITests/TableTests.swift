@@ -16,6 +16,7 @@ import Testing
                         Issue.record("\(example.line) runs nothing")
                         continue
                     }
+                    // The last command of a pipeline must name a subcommand.
                     if words == ShellWords.commands(in: example.line).last {
                         #expect(!invocation.path.isEmpty, "\(example.line)")
                     }

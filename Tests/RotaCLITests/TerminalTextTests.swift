@@ -12,6 +12,7 @@ import Vocabulary
         ("due  one two three four five", "due  one two three\n     four five"),
         ("\u{1B}[1mdue\u{1B}[0m  one two three", "\u{1B}[1mdue\u{1B}[0m  one two three"),
         ("due  一二三 四五六 七八", "due  一二三 四五六\n     七八"),
+        // A command begins with `rota`, and ends at a colon and space or at the end of the line.
         ("fix  rota job set a b=c d=e: now", "fix  rota job set a b=c d=e:\n     now"),
         ("it has failed    rota why a", "it has failed\n     rota why a"),
     ])
@@ -21,6 +22,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // The present day is 1970-01-01, so only other days keep their date.
         ("at 1970-01-01T04:34:09.349Z", "at 04:34:09Z"),
         ("at 1970-01-02T04:34:09Z", "at 1970-01-02 04:34:09Z"),
         ("--from 1970-01-01T04:34:09.349Z", "--from 1970-01-01T04:34:09.349Z"),
@@ -35,6 +37,7 @@ import Vocabulary
     }
 
     @Test func `names an exit status once`() {
+        // Only what goes beyond "exit 1" is kept; "exit 12" is another status.
         let reasons = ["exit 1", "exit 1: no such command", "exit 1; expected 2", "exit 12"]
         let added = reasons.map { Reason.relaying($0).omitting(exit: "exit 1")?.text }
         #expect(added == [nil, "no such command", "expected 2", "exit 12"])

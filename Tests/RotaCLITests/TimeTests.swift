@@ -22,7 +22,7 @@ import Vocabulary
         return reader.parse(text, looking: direction, from: start)?.description
     }
 
-    /// In Berlin it is half past midnight on the 21st.
+    /// Each row has a text, and its time looking back and forward from 00:30 on the 21st in Berlin.
     @Test(arguments: [
         ("06:00", "2026-11-20T05:00:00Z", "2026-11-21T05:00:00Z"),
         ("0:10:30", "2026-11-20T23:10:30Z", "2026-11-21T23:10:30Z"),
@@ -67,6 +67,7 @@ import Vocabulary
     }
 
     @Test func `follows the wall clock when it skips an hour`() throws {
+        // Berlin skips from 02:00 to 03:00 (01:00 UTC) on the 29th, so 02:30 is read as 03:00.
         let eve = "2026-03-28T11:00:00Z"
         #expect(try read("tomorrow 12:00", .forward, at: eve) == "2026-03-29T10:00:00Z")
         #expect(try read("02:30", .forward, at: eve) == "2026-03-29T01:00:00Z")
@@ -76,18 +77,21 @@ import Vocabulary
     }
 
     @Test func `is the nearer one if the wall clock shows it twice`() throws {
+        // Berlin repeats the hour from 02:00 on this day, so both of these are 02:30 there.
         let first = "2026-10-25T00:30:00Z"
         let second = "2026-10-25T01:30:00Z"
         #expect(try read("02:30", .forward, at: "2026-10-25T00:00:00Z") == first)
         #expect(try read("02:30", .forward, at: "2026-10-25T01:00:00Z") == second)
         #expect(try read("02:30", .back, at: "2026-10-25T01:00:00Z") == first)
         #expect(try read("02:30", .back, at: "2026-10-25T02:00:00Z") == second)
+        // With an explicit day, the first occurrence is taken.
         #expect(try read("today 02:30", .back, at: "2026-10-25T02:00:00Z") == first)
     }
 
     @Test func `ends a range on the first such time after its beginning`() throws {
         let start = "2026-11-01T21:00:00Z"
         #expect(try read("06:00", .back, from: start) == "2026-11-02T05:00:00Z")
+        // A duration still counts from now, not from the beginning of the range.
         #expect(try read("1h", .back, from: start) == "2026-11-20T22:30:00Z")
     }
 
@@ -102,7 +106,7 @@ import Vocabulary
         }
     }
 
-    /// It is noon in UTC, and 20:00 in Shanghai.
+    /// Each row has a command and a part of its request, at 12:00 UTC (20:00 in Shanghai).
     @Test(arguments: [
         ("next --until 06:00", "until=2026-11-20T22%3A00%3A00Z"),
         ("next etl --until tomorrow", "to=2026-11-20T16%3A00%3A00Z"),
@@ -140,6 +144,7 @@ import Vocabulary
     }
 
     @Test func `may be the day that a calendar is asked about`() async {
+        // At noon UTC on the 20th, it is already the 21st in Auckland.
         let days = Canned.json(Canned.calendar("days"))
         let fake = FakeSystem(environment: ["TZ": "Pacific/Auckland"], answer: { _ in days })
         await fake.rota(line: "calendar test days yesterday today")

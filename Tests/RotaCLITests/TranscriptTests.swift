@@ -136,6 +136,7 @@ import Vocabulary
         await fake.rota("job", "resume", "etl", "-q")
         await fake.rota("job", "rm", "etl")
         await fake.rota("job", "rm", "etl", "--yes")
+        // A misspelt name makes the command search the job list for a similar one.
         await fake.rota("job", "show", "helo")
         try expectGolden(fake.transcript, named: "jobs.txt")
     }
@@ -210,6 +211,8 @@ import Vocabulary
         let fake = FakeSystem(environment: ["ROTA_URL": "http://m1, http://m2/"], answer: answer)
         await fake.rota("job", "list", "-o", "name")
         await fake.rota("job", "pause", "a")
+        // m1 refuses connections, so both commands go on to m2. There the pause is cut off and may
+        // have been applied, so it is not repeated.
         try expectGolden(fake.transcript, named: "masters.txt")
     }
 
@@ -243,12 +246,14 @@ import Vocabulary
         ]
         let former = fake(answers, environment: ["ROTA_TOKEN": "rota_abc"])
         await former.rota("job", "pause", "a")
+        // The new cluster is recognized by its other token; the cache file is the same.
         let new = fake(answers, environment: ["ROTA_TOKEN": "rota_xyz"])
         new.state.withLock { $0.files = former.state.withLock { $0.files } }
         await new.rota("job", "list")
         #expect(new.calls.map { $0.headers.contains { $0.name == "Rota-Min-Revision" } } == [false])
     }
 
+    /// The first edit changes nothing, the second conflicts, and the third leaves invalid YAML.
     @Test func `editing keeps the text after a conflicting edit`() async throws {
         let job = Canned.json(Canned.job("etl"))
         let fake = fake([
@@ -292,6 +297,7 @@ import Vocabulary
         await changing.rota("apply", "-f", "/jobs", "-f", "/jobs/a.json")
         changing.state.withLock { state in
             state.terminals = Self.allStreams
+            // The first prompt below reads this answer; the second gets none, and so declines.
             state.input = Array("y\n".utf8)
         }
         await changing.rota("apply", "-f", "/jobs", "--color=never")
@@ -373,10 +379,12 @@ import Vocabulary
         #expect(await fake.rota("why", "etl") == .done)
         let text = fake.transcript
         #expect(text.contains("It failed.") && text.contains("rota run diff R1"))
+        // The comparison's log line is shown if there is one, and never with its escape code.
         #expect(text.contains("full") == isCompared && !text.contains("\u{1B}"))
     }
 
     @Test func `a history names lost runs, nodes and the start of a series`() async {
+        // The items are at 11:59, 11:58 and 11:57, on the nodes n0, n1 and n2.
         // The outcome of each scheduled time and the state of its run, newest first.
         let items = [("failed", "lost"), ("succeeded", "succeeded"), ("succeeded", "succeeded")]
             .enumerated().map { index, end in

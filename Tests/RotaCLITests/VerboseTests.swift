@@ -25,6 +25,7 @@ import Testing
 
     @Test func `shows no password of an address, also if nobody answers there`() async {
         let fake = FakeSystem(
+            // The password is `hid@den`, and neither half of it may be shown.
             environment: ["ROTA_URL": "https://li:hid@den@m1", "ROTA_TOKEN": "secret-token"],
             answer: { _ throws(APITransportError) in throw .unreachable("refused") }
         )
@@ -50,6 +51,7 @@ import Testing
         let plain = fake.output
         #expect(fake.errors.isEmpty)
         await fake.rota(line: "job show etl -o json --verbose")
+        // The output accumulates over both commands.
         #expect(fake.output == plain + plain)
     }
 }

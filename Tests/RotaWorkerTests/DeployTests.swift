@@ -24,6 +24,7 @@ import Testing
     @Test func `declares a former name, and takes its runs`() async throws {
         let handler = On("new") { run in run.set("by", "new") }
             .formerly("old").due("@daily").due("@hourly", as: "other")
+        // Only the job that has the handler's name gets `formerly`; the job "other" does not.
         #expect(try handler.declarations().map { $0["formerly"] } == [.array([.text("old")]), nil])
         let worker = Worker("billing") { handler }
         #expect(worker.handlerNames == ["new", "old"])
@@ -31,6 +32,7 @@ import Testing
     }
 
     @Test func `begins at any address`() {
+        // Each connection rotates the list to a random first address, so 200 tries give both.
         #expect(
             Set((0..<200).map { _ in Connection(url: "a,b").urls }) == [["a", "b"], ["b", "a"]]
         )
@@ -51,6 +53,7 @@ import Testing
         let connection = Connection(url: "http://127.0.0.1:\(server.port)", token: "any")
         let timers = Timers(of: "later", connection: connection).from(app: "shop", build: 7)
         #expect(try await timers.set("a", in: .zero))
+        // After two responses of 503 the third try succeeded, and all three had the same headers.
         let sent = seen.withLock { $0 }
         #expect(sent.count == 3 && Set(sent).count == 1)
         #expect(sent.first?.last?.contains("shop=7") == true)

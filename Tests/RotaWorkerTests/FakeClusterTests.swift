@@ -41,6 +41,7 @@ import Testing
             }
             try await rota.advance(by: .seconds(60))
         }
+        // A group runs one timer at a time. While `a1` is postponed, `b1` runs but `a2` waits.
         #expect(started.withLock { $0 } == ["a1", "b1", "a1", "a2"])
     }
 

@@ -42,7 +42,7 @@ import Testing
         let run = try await Worker("a") { On("talk") { run in for _ in 0..<9 { run.log(line) } } }
             .test("talk")
         let lengths: [Int] = run.output.utf8.split(separator: 0x0A).map(\.count)
-        // Three lines fit with their newlines, and the short last line says that the rest is lost.
+        // Three lines fit with their newlines. The last 27 bytes are "… lines were dropped here".
         #expect(lengths == [line.utf8.count, line.utf8.count, line.utf8.count, 27])
     }
 

@@ -46,6 +46,7 @@ import Testing
         await #expect(processExitsWith: .success) {
             let listener = StopSignals([SIGTERM, SIGINT]) {}
             defer { listener.end() }
+            // A child inherits its thread's blocked signals, so handlers' threads unblock these.
             let threads = HandlerThreads(unblocking: [SIGTERM, SIGINT])
             for number in [SIGTERM, SIGINT] {
                 let child = try await Task.detached(executorPreference: threads) {

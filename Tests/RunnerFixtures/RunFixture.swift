@@ -12,7 +12,7 @@ internal import TestSupport
 internal import Testing
 package import Vocabulary
 
-/// One lifetime of a manager, in its own folder or in that of a previous manager.
+/// One lifetime of a `RunManager`, in its own folder or in that of a previous one.
 package final class RunFixture: Sendable {
     package let loop = EventLoop(name: "runs")
     package let sink: any LogSink
@@ -52,6 +52,7 @@ package final class RunFixture: Sendable {
             received.add(report)
             onReport(report)
         }
+        // A manager ends runs whose session it does not trust, so it gets that trust first.
         let isTrusted = DispatchSemaphore(value: 0)
         loop.call { [manager] in
             manager.assumeIsolated { $0.rely(on: .inAnHour) }
@@ -108,7 +109,7 @@ package final class RunFixture: Sendable {
 }
 
 extension SessionTrust {
-    /// In the session of the orders made here.
+    /// Trust for one more hour in session 7, to which all orders of this file belong.
     package static var inAnHour: Self { of(SessionID(7), for: .seconds(3_600)) }
 
     package static func of(
@@ -137,7 +138,7 @@ private final class ReportLog: Sendable {
 extension RunOrder {
     private static let count = Mutex(0)
 
-    /// An order for a run of its own.
+    /// An order for a shell task; every order gets a new run id.
     package static func shell(
         _ command: String,
         _ change: (inout JobSpec) -> Void = { _ in }

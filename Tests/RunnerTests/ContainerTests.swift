@@ -56,11 +56,13 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
             : Reasons.endings.containerNotStarted("no")
         let last = try actions(Self.normalRun.prefix(eventCount) + [.responded(.failed("no"))])
             .suffix(2)
+        // From index 4 on, `create` has been called, so a container may exist.
         #expect(last == [.end(.failed(reason)), .cleanUp(isCreated: eventCount >= 4)])
     }
 
     @Test(arguments: 1...6)
     func `never starts after a stop`(eventCount: Int) throws {
+        // The stop arrives during a call, whose normal result follows it.
         let stop = ContainerMachine.Event.stop(.terminate, hasProgram: false)
         let all = try actions(
             Self.normalRun.prefix(eventCount) + [stop, Self.normalRun[eventCount]]
@@ -73,10 +75,12 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
             .begun, .responded(.failed("invalid internal status")),
         ]
         #expect(try actions(broken).last == .repair)
+        // A repair starts over with `begun`, and the same error then ends the run.
         #expect(try actions(broken + broken).last == .cleanUp(isCreated: false))
     }
 
     @Test func `pulls images by its job's pull policy`() throws {
+        // The event at index 3 says that the image is present, and that at index 1 that it is not.
         #expect(try actions([.begun, Self.normalRun[3]], pull: .always).last == .call(.pull))
         #expect(
             try actions(Self.normalRun.prefix(2), pull: .never).last == .cleanUp(isCreated: false)
@@ -92,6 +96,8 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test(arguments: [
+        // A name without a tag allows every tag, and one with a tag allows only that reference.
+        // A pattern that ends in a slash allows all below it. The default registry is `docker.io`.
         ("alpine", "docker.io/library/alpine:3", true), ("alpine:3", "alpine:4", false),
         ("r.example/shop/", "r.example/shop/a/b", true), ("docker.io/", "li/a", true),
         ("r.example/shop/", "r.example/shopping/a", false), ("alpine", "alpine/a", false),
@@ -102,6 +108,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
     }
 
     @Test(arguments: [
+        // The rule allows `/in` read-only and `/out` writable, but no path below them.
         ("/in:/a:ro", true), ("/in:/a", false), ("/out/:/a", true), ("/out/link:/a", false),
     ])
     func `allows exactly the mounts of its rule`(mount: String, isAllowed: Bool) throws {
@@ -129,6 +136,8 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
             for: .create(imageID: "i")
         )
         #expect(!call.arguments.joined().contains("sesame"))
+        // Variables are passed in a file. Only a multi-line one goes into podman's environment,
+        // and it is refused if it would affect podman.
         #expect(call.environment["LD_PRELOAD"] == nil && call.environment["KEY"] != nil)
         task.environment = ["CONTAINERS_CONF": "a\nb"]
         #expect(throws: SpawnError.self) { try ContainerPlan(task, of: RunID("r"), as: user) }

@@ -46,6 +46,7 @@ import Vocabulary
         let now = MonotonicInstant(sinceBoot: .zero)
         var watch = ExecutorWatch(startedAt: now)
         for beat in beats { watch.record(beat, at: now) }
+        // No kill has been sent yet.
         #expect(!watch.mayBeKilled)
         // Even a refused kill may have had its effect; what follows must not change the result.
         watch.recordKill(isAccepted: false, at: now)

@@ -34,13 +34,13 @@ final class FlakySink: LogSink {
         set { state.withLock { $0 = newValue } }
     }
 
-    /// How often something was to be appended.
+    /// The number of calls of `append`, including refused ones.
     var tries: Int { appends.withLock { $0 } }
 
-    /// How often facts were to be noted.
+    /// The number of calls of `record`, including refused ones.
     var noteTries: Int { notes.withLock { $0 } }
 
-    /// How many logs were to be stored whole, call by call.
+    /// The number of logs in each call of `add`, including refused ones.
     var batchSizes: [Int] { batches.withLock { $0 } }
 
     func add(_ whole: [WholeLog]) async throws(LogError) {

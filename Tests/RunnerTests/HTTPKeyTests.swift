@@ -18,6 +18,7 @@ import Vocabulary
         authority = try await PrivateAuthority()
         server = try await SecureServer(authority)
         folder = try TestFolder()
+        // Only `bank` may read the authority's keys, and only `shop` those in the test's folder.
         var rule = HostRule()
         rule.tenants["bank", default: .init()].secretFolders = [authority.folder]
         rule.tenants["shop", default: .init()].secretFolders = [folder.path("")]
@@ -63,6 +64,7 @@ import Vocabulary
 
     @Test func `is still required just after its certificate was used`() async throws {
         #expect(try await run(as: "bank").state == .succeeded)
+        // `shop` presents the same certificate with a key that does not match it.
         let report = try await run(as: "shop") {
             $0.files.key = try folder.write(text(of: "server.key"), to: "other.key")
         }

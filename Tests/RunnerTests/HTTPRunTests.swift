@@ -60,6 +60,7 @@ import Vocabulary
         #expect(try await HTTPRunFixture(post, http).ending() == .exit(.httpStatus(503)))
         #expect(http.calls.dropFirst().map(\.url) == ["https://b.example/x/nightly?a", reached])
         #expect(http.calls.allSatisfy { $0.header("Authorization") == "Bearer t" })
+        // Only a new connection proves that an unreachable host has not received the request.
         #expect(http.calls.allSatisfy { $0.needsNewConnection })
     }
 
@@ -133,6 +134,7 @@ import Vocabulary
         #expect(call.header("X-Key") == nil && call.header("Cookie") == nil)
         #expect(call.header("Authorization") == nil && call.header("Rota-Fence") == "41")
         #expect(call.identity == HTTPIdentity())
+        // The rule on allowed addresses also applies to the redirected request.
         #expect(call.addresses != nil)
     }
 
@@ -161,6 +163,7 @@ import Vocabulary
             #expect(why.contains(words), "\(why)")
         }
         #expect(http.calls.allSatisfy { $0.url.hasPrefix("https://a.example/") })
+        // A 303 on the same server is safe to follow, with a GET that has no body.
         let see = task("https://a.example/see") {
             $0.method = "POST"
             $0.body = "b"
@@ -191,6 +194,7 @@ import Vocabulary
     }
 
     @Test func `only the variables that a task names are computed`() throws {
+        // `{{json.instant}}` needs the variable `instant`.
         let post = task("https://a.example/{{job}}") {
             $0.headers = ["X-Fence": "{{fence}}"]
             $0.body = "{{json.instant}}"

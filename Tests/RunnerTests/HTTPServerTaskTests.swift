@@ -37,6 +37,7 @@ import Vocabulary
                     $0.killGrace = .seconds(30)
                 }
             )
+            // A call ends at once, without using the grace period that precedes a KILL.
             #expect(report.state == .timedOut && !report.reason.contains("KILL"))
         }
         var hasty = HTTPTask(url: "https://127.0.0.1:\(silent.port)/")
@@ -203,6 +204,7 @@ import Vocabulary
         task.expectedStatus = [200...204, 418...418]
         let order = RunOrder.http(task)
         #expect(try await fixture.run(order).state == .succeeded)
+        // The last line is Rota's note about the response.
         #expect(try await fixture.log(of: order).dropLast() == ["out short", "out and stout"])
         task.expectedStatus = [200...204]
         let report = try await fixture.run(.http(task))

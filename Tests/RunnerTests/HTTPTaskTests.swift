@@ -65,6 +65,7 @@ import Vocabulary
         #expect(call.method == "POST")
         #expect(call.body == Array("payload".utf8))
         #expect(call.redirectLimit == 0 && call.decompressesBody)
+        // The runner enforces the timeout of the run itself, so the call has none.
         #expect(call.timeout == nil && call.isSentOnce)
         #expect(
             // The attempt, job uid, scheduled time and fence are those of every test order.

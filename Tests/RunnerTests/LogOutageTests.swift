@@ -113,7 +113,7 @@ struct LogOutageTests {
         #expect(await second.manager.reported.map(\.report.state) == [.succeeded])
         await second.manager.recorded(order.grant.run)
         try await requireEventually { second.journal.isEmpty }
-        // One that is complete is left alone.
+        // A log that was closed properly gets no such note from the next runner.
         let whole = RunOrder.shell("echo b")
         await second.manager.start(whole)
         #expect(try await second.log(of: whole) == ["out b"])
@@ -218,7 +218,7 @@ struct LogOutageTests {
             Issue.record("append")
             return
         }
-        rest.succeeded(said, end: 99)
+        rest.succeeded(said, end: 99)  // The new end does not matter here.
         guard case .close = rest.next(at: now) else {
             Issue.record("close")
             return
@@ -272,13 +272,15 @@ struct LogOutageTests {
         try begin("first")
         // These 400,000 bytes exceed two batches of 192 KiB, at which the log counts as full.
         for _ in 0..<40 { print(String(repeating: "x", count: 9_999)) }
+        // A full log stops the reading of output, which blocks the task.
         #expect(log.isFull && !log.hasCapacity)
         let work = try next()
         log.failed(work, outage, at: now, .epoch)
         for _ in 0..<30 { print(String(repeating: "x", count: 9_999)) }
         #expect(!log.isFull && log.hasCapacity)
-        // Its share of the memory, and the piece that is being filled.
+        // After a failure, the log keeps only `memoryShare` bytes and the piece being filled.
         #expect(log.collector.pendingBytes <= 20_000)
+        // With a larger share it holds more than two batches, and still does not count as full.
         memoryShare = 1 << 20
         for _ in 0..<90 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.collector.pendingBytes > 400_000)

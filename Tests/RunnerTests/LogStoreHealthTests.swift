@@ -43,6 +43,7 @@ import Vocabulary
             if start.duration(to: now) < .seconds(20) { #expect(!isReported) }
         }
         #expect(isReported == isFault)
+        // One successful append withdraws the report.
         health.end(append, error: nil, at: now)
         health.updateFile(at: now)
         #expect(!isReported)

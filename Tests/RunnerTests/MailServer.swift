@@ -4,9 +4,10 @@ import Glibc
 import TestSupport
 import Testing
 
-/// Takes every mail but that for `451@…`; it ends with the object.
+/// Accepts every mail, except that it answers 451 to the address `451@…`.
 ///
-/// Its last answer is `EHLO-NAME SENDER RECIPIENT clear`, or `… encrypted`.
+/// Its answer to a mail's text is `250 EHLO-NAME SENDER RECIPIENT clear`, or `… encrypted`. The
+/// server is a Python process, which is stopped when this object is destroyed.
 final class MailServer: Sendable {
     /// What it does about encryption.
     enum EncryptionMode: String {

@@ -57,6 +57,9 @@ import Vocabulary
         #expect(folder.read("spool/mail")?.contains("-i ada@xn--bcher-kva.example\n") == true)
     }
 
+    /// Each case is a host rule that forbids the start, and a part of the resulting message.
+    ///
+    /// The outcome `.later` means that the mail is retried, which succeeds once the rule is fixed.
     @Test(arguments: [
         ("program /opt/jobs/", "bin/sendmail` to it"), ("serve bank", "`serve shop`"),
         ("user backup", "does not allow tasks as the user"),

@@ -85,6 +85,7 @@ import Vocabulary
 
     @Test func `is journaled up to its first process, and without its secrets`() throws {
         let folder = try TestFolder()
+        // The three HTTP calls are journaled together, but not the shell orders that follow.
         let calls = ["a", "a", "b"].map { RunOrder.call("http://app.example/\($0)") }.sorted {
             $0.grant.run < $1.grant.run
         }
@@ -116,6 +117,7 @@ import Vocabulary
     @Test func `has all of its ends in the journal before the first is reported`() async throws {
         let folder = try TestFolder()
         let path = folder.path("")
+        // At each report, `also` notes how many of the four ends the journal on disk has.
         let journaledEnds = Mutex<[Int?]>([])
         let fixture = try RunFixture(
             folder: path,
@@ -126,6 +128,7 @@ import Vocabulary
         )
         await concludeAll(in: fixture.manager)
         #expect(journaledEnds.withLock(\.self) == [4, 4, 4, 4])
+        // Runs leave the journal once the store has recorded their ends.
         await fixture.manager.recorded(orders.dropFirst().map(\.grant.run))
         #expect(fixture.journal == [orders[0].grant.run.text])
         withExtendedLifetime(folder) {}

@@ -12,7 +12,8 @@ import Vocabulary
     ///
     /// A task may go on while its session is trusted (6 s) and for its outage grace. It may also
     /// go on until 7 s before its successor, which leaves 5 s to stop it and a margin of 2 s.
-    /// The wall clock has jumped by `clockStep`, which can only shorten that time.
+    /// The wall clock has jumped by `clockStep`, which can only shorten that time. So `end` is
+    /// `max(6 + grace, successor - 7 - max(0, clockStep))`.
     private static let table: [(successor: Int, grace: Int, clockStep: Int, end: Int)] = [
         (0, 0, 0, 6), (10, 0, 0, 6), (100, 0, 0, 93), (0, 60, 0, 66), (100, 60, 0, 93),
         (100, 0, -3_600, 93), (100, 0, 30, 63), (100, 60, 3_600, 66),
@@ -37,6 +38,7 @@ import Vocabulary
         )
         order.successorAt = start.advanced(by: .seconds(successor))
         order.spec.flow.outageGrace = .seconds(grace)
+        // For each trusted session, find the first second at which the task has no time left.
         let ends = [SessionID(1), SessionID(2)].map { session -> Int? in
             let trust = SessionTrust(session: session, until: elapsed(6), term: .seconds(10))
             let rule = OutageRule(trust, at: start, elapsed(0))

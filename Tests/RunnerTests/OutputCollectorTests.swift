@@ -47,6 +47,7 @@ import Vocabulary
         collector.append(Array("b\n".utf8), from: .out, at: now)
         collector.addNote("n", at: now)
         collector.endLines(at: now)
+        // A line appears when it ends; "y" has no newline, so only `endLines` completes it.
         #expect(lines(&collector) == ["err x", "out ab", "note n", "err y"])
     }
 
@@ -112,6 +113,7 @@ import Vocabulary
         collector.append(Array("hunter2 hunt".utf8), from: .out, at: now)
         collector.append(Array("er".utf8), from: .err, at: now)
         collector.endLines(at: now)
+        // "hunt" and "er" are on different streams, so they are not matched together.
         #expect(lines(&collector) == ["out *** hunt", "err er"])
     }
 
@@ -124,6 +126,7 @@ import Vocabulary
             #expect(collector.pendingBytes <= limit)
         }
         #expect(collector.pendingBytes > limit * 9 / 10)
+        // `kept` has the first `gap` numbers, then the note, and then the last `tail` numbers.
         let kept = lines(&collector)
         let gap = kept.firstIndex { $0.hasPrefix("note ") } ?? 0
         #expect(kept[..<gap].elementsEqual((0..<gap).map { "out \($0)" }))

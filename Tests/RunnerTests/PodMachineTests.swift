@@ -74,12 +74,14 @@ private func recorded(_ name: String) throws -> [Value] {
         let pods = try recorded(name)
         var first = Transcript()
         first.respondWithEach(pods)
+        // The log that is followed is that of "main", or of the init container that failed.
         #expect(first.ending == end && first.followed == [name == "unprepared" ? "first" : "main"])
         #expect(
             first.calls.filter { $0 != .read } == [
                 .create, .openGate(uid: PodState(pods[0]).uid, index: 0),
             ]
         )
+        // Another node adopts the Pod at each state that the first node has seen.
         for start in first.calls.indices {
             var adopter = Transcript(isAdopted: true)
             adopter.respondWithEach(pods[start...])
@@ -134,6 +136,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let running = try #require(try recorded("killed").last { PodState($0).deadline == nil })
         var run = Transcript()
         run.machine.isKilled = true
+        // Each round is a read and a refused attempt to stop: first an expiry, then a deletion.
         for _ in 1...2 {
             run.respond(.done(running))
             run.respond(.refused("exceeded quota"))
@@ -146,6 +149,7 @@ private func recorded(_ name: String) throws -> [Value] {
         run.respond(.unanswered("cut"))
         // An unanswered creation can take effect for 30 s; only then may it be repeated.
         run.respond(.missing, after: 30)
+        // The second creation finds that the Pod exists, so its later absence ends the run.
         for answer in [PodResponse.exists, .unanswered("cut"), .missing] { run.respond(answer) }
         #expect(run.calls == [.create, .read, .create, .read, .read] && run.ending == .vanished)
     }
@@ -165,6 +169,7 @@ private func recorded(_ name: String) throws -> [Value] {
         let pods = try recorded("killed")
         var run = Transcript()
         run.respondWithEach(pods[...3])
+        // `nil` means that the watch's copy is rejected, here as older than the state last seen.
         let older = run.machine.handle(copy: PodState(pods[0]), at: run.now)
         // By this copy `startWithin` has passed, but a real read shows that the Pod has started.
         _ = run.machine.handle(copy: PodState(pods[3]), at: run.now + .seconds(30))
@@ -202,6 +207,7 @@ private func recorded(_ name: String) throws -> [Value] {
     @Test func `is not stopped if it starts while evidence is collected`() throws {
         let pods = try recorded("killed")
         var run = Transcript()
+        // `startWithin` passes while the Pod waits, but the read before stopping finds it started.
         run.respond(.done(pods[3]), after: 20)
         run.respond(.done(pods[4]), after: 5)
         #expect(run.calls.last == .read && run.machine.call == .read)
@@ -281,6 +287,7 @@ private func recorded(_ name: String) throws -> [Value] {
     @Test func `stays, to be deleted, if its gate cannot be opened`() throws {
         let gated = try #require(try recorded("good").first)
         var run = Transcript()
+        // The reads succeed, so the node keeps the Pod, and deletes it after `startWithin`.
         for _ in 1...20 {
             run.respond(.done(gated), after: 5)
             run.respond(.unanswered("the webhook is down"))
@@ -365,6 +372,7 @@ private func recorded(_ name: String) throws -> [Value] {
             try recorded(name).last { PodState($0).ending == nil && !PodState($0).isDeleted }
         )
         var run = Transcript(isAdopted: true)
+        // The Pod stays the same for minutes, until the machine decides to delete it.
         for _ in 1...3 where run.machine.call == .read { run.respond(.done(pod), after: 60) }
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
         for _ in 1...3 { run.respond(.done(deleted(pod)), after: 60) }

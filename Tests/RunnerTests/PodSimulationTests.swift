@@ -7,6 +7,12 @@ import Vocabulary
 
 private struct Simulation {
     enum Request: CaseIterable { case create, read, gate, expire, delete, watch, log }
+    /// How a request goes wrong.
+    ///
+    /// With `refuses`, `defers` and `hangs` it has no effect. With `losesReply` it takes effect
+    /// without a response. With `ignores` it succeeds, but does not change an existing Pod. With
+    /// `landsLate` a creation gets no response, and takes effect later. Any fault of `watch` or
+    /// `log` makes that source unavailable.
     enum Fault: CaseIterable { case refuses, defers, hangs, losesReply, ignores, landsLate }
 
     var random: SeededGenerator
@@ -117,6 +123,7 @@ private struct Simulation {
     /// Hands the Pod over, or gives the run back, so that it starts anew with another Pod.
     mutating func leave() {
         let isAdopted = machine.mayHaveStarted
+        // The next node adopts the Pod if its work may have started, and otherwise starts afresh.
         if !isAdopted {
             // The abandoned Pod still starts if nothing holds it back.
             let isReleased = exists && !isGated
@@ -187,6 +194,7 @@ private struct Simulation {
             isLogRead = fault(of: .log) == nil
             return machine.handle(log: isLogRead ? .complete : .stalled("away"), at: now)
         }
+        // A broken watch keeps its outdated copy for 90 s, and then has none.
         if fault(of: .watch) == nil {
             if exists {
                 copy = PodState(document())
@@ -241,11 +249,13 @@ private struct Simulation {
             #expect((simulation.ending != nil) != isReported, "seed \(seed)")
             // Retries must back off: this bounds the requests in 900 simulated seconds.
             #expect(simulation.requests < 250, "seed \(seed)")
+            // The work starts at most once, and no creation is left to take effect later.
             #expect(simulation.starts <= 1 && simulation.landsAt == nil, "seed \(seed)")
             if simulation.wasGivenBack { outcomes.insert("returned") }
             if simulation.isStuck { outcomes.insert("stuck") }
             if simulation.wasBlocked { outcomes.insert("blocked") }
             guard let ending = simulation.ending else { continue }
+            // When the run ends, its Pod is still held back by the gate, or has exited.
             #expect(
                 simulation.isGated || simulation.exitCode != nil,
                 "seed \(seed) leaves work running"
@@ -254,6 +264,7 @@ private struct Simulation {
             #expect(ending != .exit(.code(0)) || simulation.isLogRead, "seed \(seed)")
             outcomes.insert(String("\(ending)".prefix { $0 != "(" }))
         }
+        // The seeds must reach each of these outcomes, or the checks above prove little.
         #expect(
             outcomes.isSuperset(of: ["exit", "unread", "failed", "stuck", "blocked", "returned"])
         )

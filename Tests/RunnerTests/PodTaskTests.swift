@@ -51,6 +51,7 @@ import Vocabulary
         let actions = [.granted, .started, event].flatMap {
             machine.handle($0, at: MonotonicInstant(sinceBoot: .zero))
         }
+        // The run is given back for another node to adopt, and no `.end` action signals the Pod.
         let isReturned = if case .finish(.returned, _, _) = actions.last { true } else { false }
         #expect(isReturned && !actions.contains { if case .end = $0 { true } else { false } })
     }
@@ -132,6 +133,7 @@ import Vocabulary
         var kept = task
         kept.keepFailed = .seconds(60)
         let pod = PodState(try #require(PodPlan(kept, for: .order(.pod(kept))).manifest))
+        // `keepFailed` has an annotation of its own, so the stored terms equal `task`, not `kept`.
         #expect(pod.terms == task && pod.keepFailed == .seconds(60) && pod.droppedPartsNote == nil)
     }
 
@@ -160,6 +162,7 @@ import Vocabulary
         let found: RunState? =
             if case .finish(let found, _, _) = actions.last { found } else { nil }
         #expect(found == state && machine.forbidsRetry == isFinal)
+        // Only the evicted run leaves no Pod that another node could take over.
         #expect(machine.hasNoPod == (state == .lost))
     }
 
@@ -193,7 +196,9 @@ import Vocabulary
         let lines = "tenant a namespace prod/default"
         let rule = try HostRuleReader.read("cluster prod https://k /a /t\n" + lines, path: "r")
         #expect(rule.allows(task.site, to: "a") && !rule.allows(task.site, to: "b"))
+        // The rule causes no warning about isolation; the closure says that nobody reads the key.
         #expect(rule.gaps(among: [], on: RunnerHost(), taskUser: "task") { _ in false } == [])
+        // The first rule names a cluster that it does not define, and the second lacks HTTPS.
         for text in [lines, "cluster prod http://k /a /t"] {
             #expect(throws: HostRuleError.self) { try HostRuleReader.read(text, path: "r") }
         }
@@ -242,6 +247,7 @@ import Vocabulary
 
     @Test func `says that a very long line was cut`() {
         var log = PodLog()
+        // The first read ends inside a line of over 1 MiB, part of which is already passed on.
         _ = log.append(line(0).utf8.dropLast() + [UInt8](repeating: 0x2E, count: 1 << 20))
         _ = log.begin()
         #expect(log.append(Array(line(0).utf8)) == [.gap])

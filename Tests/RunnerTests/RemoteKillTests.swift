@@ -86,6 +86,7 @@ import Vocabulary
         try await requireEventually { client.server.wasAsked("/start") }
         await fixture.manager.kill(order.kill(grace: .seconds(5)))
         #expect(try await fixture.report(of: order).state == .killed)
+        // The cancellation goes to the `location` that the late 202 has named.
         #expect(client.server.wasAsked("/exports/7"))
     }
 
@@ -110,6 +111,7 @@ import Vocabulary
         let fixture = try RunFixture(http: server)
         let plain = RunOrder.order(.executor(ExecutorTask(app: "billing", handler: "close")))
         var grant = plain.grant
+        // The input maps each executor's address to its access token, which is empty here.
         grant.inputs = [ExecutorTask.executorsInput: #"{"http://executor.example":""}"#]
         let order = RunOrder(
             grant: grant,
@@ -133,6 +135,7 @@ import Vocabulary
         let report = try await fixture.report(of: order)
         #expect(report.state == .killed)
         #expect(report.reason.contains(Reasons.endings.handlerUnconfirmed().text) == !callsBack)
+        // Without the callback, the log also ends with the note that the end is unconfirmed.
         let last = try await fixture.log(of: order).last
         #expect(last?.hasSuffix(Reasons.endings.handlerUnconfirmed().text) == !callsBack)
     }

@@ -30,7 +30,7 @@ struct RunFactsTests {
         // The two pipes are read in any order, so both progress lines go to the same one.
         let quick = RunOrder.shell("echo ::progress 7; echo ::progress 100; echo ::set a=b >&2")
         _ = try await fixture.run(quick)
-        _ = try await fixture.log(of: quick)
+        _ = try await fixture.log(of: quick)  // This waits until the log is complete.
         let facts = try await fixture.sink.facts(of: quick.grant.run)
         #expect(facts.progress?.percent == 100)
         #expect(facts.results == ["a": "b"])
@@ -47,7 +47,7 @@ struct RunFactsTests {
         let start = ContinuousClock.now
         let report = try await fixture.run(order)
         #expect(report.state == .succeeded)
-        _ = try await fixture.log(of: order)
+        _ = try await fixture.log(of: order)  // This waits until the log is complete.
         #expect(try await sink.facts(of: order.grant.run).results == ["n": "59"])
         let notes = sink.noteTries
         // One every 200 ms, besides the first and the last.

@@ -133,6 +133,7 @@ import Vocabulary
             digest: first.grant.digest
         )
         let lines = try await printed(by: retry, in: fixture)
+        // In the retry, `more` is gone and `kept` is empty again, and the folder has another path.
         #expect(Array(lines.dropFirst()) == ["kept", "rota-script", "0"])
         let path = try #require(lines.first)
         #expect(try await !fixture.log(of: first).contains("out \(path)"))
@@ -160,6 +161,7 @@ import Vocabulary
         #expect(try await fixture.run(slow).state == .timedOut)
         let missing = try await fixture.run(order("", by: "/no/such"))
         #expect(missing.reason.hasPrefix("there is no program `/no/such`"))
+        // The background loop outlives the task, and ends only when the folder is removed.
         let leaving = order("while test -e rota-script; do sleep 0.1; done &") {
             $0.leftovers = .leave
         }
@@ -231,6 +233,7 @@ import Vocabulary
         next.removeLeftovers()
         try await requireEventually { !next.isRemoving }
         #expect(FileStore.names(in: fixture.folder + "/run-folders") == [])
+        // The marker is gone, but the moved folder of the run is left untouched.
         #expect(FileStore.names(in: parentFolder + "-moved")?.count == 1)
     }
 
@@ -240,6 +243,7 @@ import Vocabulary
         let folders = folders(of: fixture)
         let nobody = try #require(try HostUser.named("nobody"))
         let made = try folders.make(with: [TaskFile(name: "kept", text: "")], for: nobody)
+        // The folder was made for `nobody`, and now passes to root.
         try FileStore.setOwner(made.path, to: 0, group: 0, mode: 0o777)
         if isLeftover { folders.removeLeftovers() } else { folders.remove(made) }
         try await requireEventually { !folders.isRemoving }

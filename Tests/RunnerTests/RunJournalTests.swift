@@ -95,6 +95,7 @@ import Vocabulary
         let kept = try RunJournal(dataFolder: folder).entries.map(\.order?.secrets)
         #expect(kept == [DecryptedSecrets()])
         #expect(!("\(order)" + String(reflecting: order)).contains("zebra"))
+        // An event that carries the order is the same with and without the secrets.
         let told = RunnerEvent.known(order).line
         order.secrets = DecryptedSecrets()
         #expect(told == RunnerEvent.known(order).line)
@@ -128,6 +129,7 @@ import Vocabulary
         journal.forget(orders[1].grant.run)
         try journal.flush()
         #expect(try size() == 0)
+        // The emptied journal still works, even for a report whose order it no longer has.
         try journal.recordReport(report(of: orders[0]), of: orders[0])
         let again = try RunJournal(dataFolder: folder)
         #expect(again.entries.map(\.report) == [report(of: orders[0])])
@@ -187,6 +189,7 @@ import Vocabulary
             try journal.flush()
             let hasShrunk = try size() < before
             if hasShrunk { compactions += 1 }
+            // After a compaction, and every 60 rounds, reopen the journal as a new runner would.
             guard hasShrunk || round.isMultiple(of: 60) else { continue }
             journal = try RunJournal(dataFolder: folder)
             let sorted = expected.sorted { $0.order.grant.run < $1.order.grant.run }
@@ -208,6 +211,7 @@ import Vocabulary
             journal.addReport(of: ReportedRun(report, of: call))
         }
         try journal.flush()
+        // Each line is a run id, a space (0x20) and a JSON object.
         let lines = try LineJournal(path: folder + "/runs.journal").lines().map {
             $0.split(separator: 0x20, maxSplits: 1)
         }

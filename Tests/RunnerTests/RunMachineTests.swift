@@ -12,6 +12,9 @@ import Vocabulary
 /// - Leftover processes may print for 2 s after the main one exits, and get KILL 1 s after TERM.
 /// - Whether all processes are gone is checked every 50 ms.
 /// - Once they are gone, the rest of the output may take 1 s.
+///
+/// The line `check` asks whether any of the run's processes are left, and the event `treeGone` or
+/// `treeAlive` answers it. `wake at` asks for a `deadlineReached` event at that time.
 @Suite struct RunMachineTests {
     let start = MonotonicInstant(sinceBoot: .seconds(1_000))
 
@@ -178,6 +181,7 @@ import Vocabulary
             (1_021, .ended(.exit(.signal(9)))),
             (1_022, .outputClosed), (1_023, .treeGone),
         ])
+        // The order with 60 s is ignored, and that with 1 s moves KILL from 10 s to 1.02 s.
         #expect(lines.contains("20 wake at 1020"))
         #expect(lines.contains("1020 KILL"))
         #expect(lines.last?.hasPrefix("1023 killed, signal 9: killed by ann") == true)
@@ -203,7 +207,7 @@ import Vocabulary
             (3, killed), (4, .treeGone), (5, .outputClosed), (6, killed),
         ])
         #expect(lines.last == "5 succeeded, exit 0")
-        #expect(lines.contains("3 TERM"))
+        #expect(lines.contains("3 TERM"))  // The kill still ends the leftover processes.
     }
 
     @Test func `a lost session and a stopped node make a run lost`() {
@@ -319,7 +323,7 @@ import Vocabulary
             return transcript(timeout: .seconds(60), leftovers: .wait, events).last ?? ""
         }
         #expect(end(leaving: ["pg_dump"]).contains(words))
-        #expect(end(leaving: []) == "60001 succeeded, exit 0")
+        #expect(end(leaving: []) == "60001 succeeded, exit 0")  // Nothing was left to terminate.
     }
 
     @Test func `a pipe held outside the session delays the end for a short while only`() {

@@ -28,7 +28,7 @@ struct RunManagerTests {
                 == RunReport(
                     run: order.grant.run,
                     key: order.grant.key,
-                    fence: FencingToken(41),
+                    fence: FencingToken(41),  // This is the default of test orders.
                     state: .failed,
                     exit: .code(3),
                     ending: RunEnding(Reasons.endings.exited(3))
@@ -60,6 +60,7 @@ struct RunManagerTests {
     }
 
     @Test func `output can be read while the task runs`() async throws {
+        // /dev/zero has no newline, so `read` keeps the task running until it is killed.
         let order = RunOrder.shell("echo early; read x < /dev/zero; sleep 60")
         await fixture.manager.start(order)
         try await requireEventually {
@@ -143,6 +144,7 @@ struct RunManagerTests {
         await fixture.manager.start(order)
         try await requireEventually { processes(of: order).count >= 3 }
         await fixture.manager.kill(order.kill())
+        // The first order is from ann, and a second one does not replace its author.
         await fixture.manager.kill(order.kill(by: "bob"))
         let report = try await fixture.report(of: order)
         #expect(processes(of: order).isEmpty)
@@ -190,6 +192,7 @@ struct RunManagerTests {
         let page = try await fixture.sink.read(order.grant.run, from: 0, limit: 1)
         // This is the size of all that seq prints; the head and the tail of it are kept.
         #expect(page.end == 10_888_896)
+        // The bytes before and after the missing range together fit the limit.
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 100_000)
     }
 
@@ -227,6 +230,7 @@ struct RunManagerTests {
 
     @Test func `another session ends the runs of the one before`() async throws {
         let order = try await begunOrder()
+        // The test orders belong to session 7.
         await fixture.manager.rely(on: .of(SessionID(8), for: .seconds(3_600)))
         #expect(try await fixture.report(of: order).state == .lost)
         #expect(try await fixture.run(.shell("true")).state == .returned)
@@ -290,6 +294,7 @@ struct RunManagerTests {
         try await requireEventually { count.withLock(\.self) > 0 }
         // All of them ignore TERM, so nothing has checked whether they are gone.
         #expect(count.withLock(\.self) == 1)
+        // The kills only cut the grace short; the runs were already ending as lost.
         for order in orders { await fixture.manager.kill(order.kill(grace: .zero)) }
         for order in orders { #expect(try await fixture.report(of: order).state == .lost) }
     }

@@ -35,7 +35,8 @@ final class RunOrphanTests: Sendable {
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
-        // The first runner still sees its run's end, so the second has its own log.
+        // The first runner still runs and will see its run's end, so the second, which stands for
+        // its successor, has its own log.
         let second = try RunFixture(folder: folder)
         try await second.sink.open(order.grant.run, job: order.grant.key.job, keep: Retention())
         #expect(await second.manager.adoptOrphans() == 1)
@@ -62,7 +63,8 @@ final class RunOrphanTests: Sendable {
         let boot = ProcessTable.bootID
         let pidAndStartKey = #""pid":\#(child.processID),"start""#
         let thisBoot = "{\"boot\":\"\(boot)\"}"
-        // Two runs name the child's id, with another start time or boot. The rest are incomplete.
+        // Each journal line is a run id and fields of that run. Two runs name the child's id, with
+        // another start time or boot. The lines of the other runs are incomplete.
         try appendToJournal("01OTHERSTART \(thisBoot)", "01OTHERSTART {\(pidAndStartKey):1}")
         try appendToJournal(
             "01OTHERBOOT {\"boot\":\"no\"}",

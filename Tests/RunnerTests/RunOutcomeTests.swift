@@ -10,8 +10,10 @@ import Vocabulary
         let ending: RunMachine.Ending
         /// Whether a container's exit or an executor's callback was known before the stop.
         var hasExited = false
+        /// Whether the task sends a request, whose effects a stop cannot take back.
         var isRequest = false
         let state: RunState
+        /// Whether the outcome says that the loss of the session certainly cut the task short.
         var isStoppedInOutage = false
     }
 

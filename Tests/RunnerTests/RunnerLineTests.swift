@@ -116,6 +116,7 @@ import Vocabulary
             "varying":{"fence":[41,42],"run":["R","S"]}},"word":"report-batch"}
             """#
         try expectLine(event: .reportBatch(reports), line, requires: "table word")
+        // An invalid value in a column spoils one report, and one in `common` spoils them all.
         let damaged = RunnerEvent(line: Array(line.replacing("42]", with: "null]").utf8))
         #expect(damaged == .reportBatch([reports[0]], unreadable: [RunID("S")]))
         let unreadable = RunnerEvent(line: Array(line.replacing("failed", with: "?").utf8))
@@ -132,6 +133,7 @@ import Vocabulary
         try expectLine(event: .report(report), line, requires: "report word")
         let needed = "attempt fence instant job run shard shards state"
         #expect(try requiredFields(of: Self.report) { RunReport($0) != nil } == needed)
+        // Neither state is that of an ended run, and there are only 4 shards.
         for odd: [String: Value] in [["state": "running"], ["state": "new"], ["shard": 5]] {
             #expect(RunReport(value.with(odd)) == nil)
         }
@@ -213,6 +215,7 @@ import Vocabulary
         let delivery = try #require(MessageDelivery(try parsed(deliver)))
         #expect(text(RunnerRequest.deliver(3, delivery).line) == deliver)
         #expect(RunnerRequest(line: Array(deliver.utf8)) == .deliver(3, delivery))
+        // `ready` is an event, not a request.
         #expect(RunnerRequest(line: Array(#"{"word":"ready"}"#.utf8)) == nil)
     }
 
@@ -233,10 +236,12 @@ import Vocabulary
             """#
         let order = MessageOrder(run: run, values: ["a": "b"], table: [["a"], []])
         try expectLine(event: .messages(order), messages, requires: "word")
+        // Values that are not strings are dropped, and a row that is no list is read as empty.
         let odd = #"""
             {"run":"R","table":[["a",1],2],"values":{"a":"b","c":1},"word":"messages"}
             """#
         #expect(RunnerEvent(line: Array(odd.utf8)) == .messages(order))
+        // `distrust` is a request, not an event.
         #expect(RunnerEvent(line: Array(#"{"word":"distrust"}"#.utf8)) == nil)
     }
 
@@ -251,6 +256,7 @@ import Vocabulary
         // `once` has no field of its own: it follows from the presence of `guard`.
         #expect(request.task.connection == "c" && request.task.once && request.wantsTable)
         #expect(request.guardRow?.job == "J" && request.guardRow?.run == "R")
+        // An incomplete `guard` is dropped, and absent fields are encoded as `null`.
         let least = SQLRequest(["guard": ["job": "J"]]).value
         #expect(least["guard"] == .null && least["password"] == .null)
     }

@@ -89,6 +89,7 @@ import Vocabulary
             await fixture.manager.kill(order.kill())
             #expect(try await fixture.report(of: order).state == .killed)
         }
+        // Each of the two tenants now has a spare. Signal 0 only tests whether a process exists.
         try await requireEventually { fixture.manager.spareIDs.count == 2 }
         let spares = fixture.manager.spareIDs
         await fixture.manager.stopSpares()
@@ -112,6 +113,7 @@ import Vocabulary
     }
 
     @Test func `that was pre-started is not left behind by a test`() async throws {
+        // Nothing keeps the fixture, so it is released after this line.
         let spare = try await prestartedProcess(in: RunFixture())
         await eventually("it is reaped") { ProcessTable.entry(of: spare) == nil }
     }

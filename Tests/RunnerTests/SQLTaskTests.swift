@@ -47,6 +47,8 @@ import Vocabulary
         named.databases = ["warehouse"]
         var confined = HostRule()
         confined.directories = ["/srv"]
+        // No host lets a connection name a library. With `databases`, only those data sources are
+        // allowed, and with `directories` any source, but with no setting other than `Uid`.
         let plain = HostRule()
         for (rule, connection, words) in [
             (plain, "Driver=/tmp/evil.so", "driver must be the name of a driver"),
@@ -63,7 +65,7 @@ import Vocabulary
         for (rule, connection) in [(named, "DSN=warehouse;Uid=x"), (confined, "warehouse")] {
             let fixture = try RunFixture(host: TaskHost(rules: .fixed(rule)))
             let order = RunOrder.sql(SQLTask(connection: connection, statement: "SELECT 1"))
-            // Nobody has made such a source here: it got as far as the driver manager.
+            // The rule allows these, so they reach the driver manager, which has no such source.
             #expect(try await fixture.run(order).reason.contains("IM002"))
         }
     }
@@ -166,6 +168,7 @@ import Vocabulary
         let database = try TestDatabase(.postgres)
         let fixture = try RunFixture()
         let sleep = task(database, "SELECT pg_sleep(300)")
+        // If the timeout came before the statement began, nothing is rolled back, so try again.
         let report: RunReport = try await withGrowingTimeout(from: .milliseconds(300)) { timeout in
             let late = RunOrder.sql(sleep) {
                 $0.timeout = timeout
@@ -266,7 +269,7 @@ extension SQLTaskTests {
         let note = "note already committed by run \(first.grant.run); nothing was done"
         #expect(try await fixture.log(of: second) == [note])
         #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 1")
-        // Another instant, and another part of this one, are other effects.
+        // Another shard of the same scheduled time is a separate effect.
         let part = RunOrder.order(.sql(insertOnce(database)), shard: Shard(index: 2, of: 3))
         #expect(try await fixture.run(part).state == .succeeded)
         #expect(try await firstRow("SELECT count(*) FROM effects", database, fixture) == "out 2")
@@ -280,7 +283,7 @@ extension SQLTaskTests {
         try await createEffectsTable(database, fixture)
         // The keys differ only in their 200th character.
         let long = String(repeating: "k", count: 199)
-        // Only the last timer repeats an earlier one.
+        // A timer that is set again has a new round, so only the last row repeats an earlier one.
         for (key, round) in [("a", nil), ("b", nil), ("a", "2"), ("b", nil)] {
             var order = RunOrder.sql(insertOnce(database))
             order.grant = Grant(

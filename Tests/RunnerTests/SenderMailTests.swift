@@ -6,6 +6,9 @@ import Testing
 import Vocabulary
 
 @Suite(.tags(.integration)) struct `A mail` {
+    /// The fake server's last answer: the EHLO name, the sender and the recipient that it heard.
+    ///
+    /// It then adds `clear` or `encrypted`, for the connection on which the mail arrived.
     private static let envelope = "250 web2.x.example <rota@x.example> <ada@x.example>"
 
     private let authority: PrivateAuthority
@@ -48,6 +51,7 @@ import Vocabulary
         #expect(try await send(at: encryptionMode, with: ["starttls": true]).outcome == .later)
     }
 
+    /// The fake server defers mail to `451@…` with that status, and says if it was encrypted.
     @Test func `is not resent unencrypted once it is deferred, or may have arrived`() async throws {
         #expect(
             try await send(to: "451@x.example", at: .offers) == Attempt(.later, "451 encrypted")
@@ -59,6 +63,7 @@ import Vocabulary
     func `that has to be encrypted goes only to a server that is trusted`(word: String) async throws
     {
         let encryptionMode = try #require(MailServer.EncryptionMode(rawValue: word))
+        // `fromTheStart` has an `smtps` URL, which requires TLS without a further setting.
         let refused = try await send(
             at: encryptionMode,
             with: encryptionMode == .offers ? ["starttls": true] : [:]

@@ -17,7 +17,7 @@ import Vocabulary
         let value = Mutex<String?>(nil)
     }
 
-    /// Those of the last request.
+    /// The `Authorization` header of the last request.
     private let credentials = RecordedRequests()
     private let folder = NSTemporaryDirectory() + "secrets-" + UUID().uuidString
     /// Repeats the path and the credentials of each request.
@@ -63,6 +63,7 @@ import Vocabulary
             by: try #require(Channel(spec)),
             secrets: DecryptedSecrets(secrets)
         )
+        // Encode and decode the delivery, as on its way from the node to the runner.
         let delivery = try #require(MessageDelivery(sent.value))
         defer { withExtendedLifetime(fixture) {} }
         return await fixture.manager.sender.send(delivery)

@@ -132,6 +132,7 @@ private final class Provider: Sendable {
             try await MessageDelivery(to: "root", by: ["type": "sendmail"]).sendOnce(),
         ]
         #expect(attempts.map(\.isHostFailure) == [true, true, true, true] && hook.bodies.isEmpty)
+        // A missing file is tried again later, whereas the other two are refusals.
         #expect(attempts.map(\.outcome) == [.refused, .later, .later, .refused])
     }
 
@@ -140,6 +141,7 @@ private final class Provider: Sendable {
             .cannotResolve(host: "a"), .noRoute(""), .connectTimedOut(after: .seconds(10)),
         ]
         #expect(problems.allSatisfy { Attempt($0, "") == .hostFailure(.later, "") })
+        // A response that times out, unlike a connection that does, is not the host's fault.
         #expect(!Attempt(.timedOut(after: .seconds(20)), "").isHostFailure)
     }
 

@@ -46,6 +46,7 @@ struct ShellTaskTests {
             order("while :; do :; done") { $0.limits.cpuTime = .seconds(1) }
         )
         #expect(time.reason == "it used up its limit of 1s of CPU time (signal 24)")
+        // The task writes 9,000 bytes to a file, which it unlinks first so that none is left.
         let size = try await fixture.run(
             order("f=/tmp/rota-$$; exec 3>$f; rm $f; exec head -c 9000 /dev/zero >&3") {
                 $0.limits.fileSize = 4_096
@@ -129,6 +130,7 @@ struct ShellTaskTests {
         #expect(try await fixture.log(of: order) == ["note \(report.reason)"])
         try await requireEventually { fixture.journal.isEmpty }
         var rule = HostRule()
+        // A user that the rule allows but that does not exist is refused as well.
         rule.users = ["no-such-user-here"]
         let open = try RunFixture(host: TaskHost(rules: .fixed(rule)))
         let unknown = try await open.run(self.order { $0.user = "no-such-user-here" })
@@ -169,6 +171,7 @@ struct ShellTaskTests {
         let root = try CgroupRoot(named: "rota-runs-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }
         let fixture = try RunFixture(host: TaskHost(cgroups: root))
+        // Both `sleep` processes leave the session, and one also clears its environment.
         let script = "setsid env -i sleep 74 & setsid setsid sleep 75 & echo up; wait"
         let order = RunOrder.shell(script)
         await fixture.manager.start(order)

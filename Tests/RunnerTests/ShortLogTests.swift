@@ -38,6 +38,7 @@ import Vocabulary
     }
 
     @Test func `is stored whole, with its results and without its secrets`() {
+        // Nothing is written while the run goes on; the whole log is available once it ends.
         let log = unopenedLog(printing: "::set a=1\nopen sesame")
         #expect(log.next(at: now) == nil)
         #expect(log.takeWhole(of: run) == nil)
@@ -52,6 +53,8 @@ import Vocabulary
     @Test func `is kept as a failure log if the run failed, unless a timer has a retry left`() {
         let timer = Cause.timer(TimerKey("a"))
         // Each run is a second attempt, and so the last one unless the job has two retries.
+        // A scheduled run counts unless it was successful. A timer's run counts if it was killed
+        // or lost, or if it failed or timed out and gets no retry.
         let cases: [(Cause, RunState, retries: Int, RetryAdvice?, isFailure: Bool)] = [
             (.schedule, .succeeded, 1, nil, false), (.schedule, .failed, 2, nil, true),
             (.schedule, .returned, 1, nil, true), (timer, .skipped, 1, nil, false),
@@ -94,6 +97,7 @@ import Vocabulary
         let order = RunOrder.shell("echo a; sleep 600")
         await start(order, in: fixture.manager)
         try await requireEventually {
+            // The log ends after two bytes: `a` and its newline.
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
         await fixture.manager.kill(order.kill(grace: .zero))
@@ -105,6 +109,7 @@ import Vocabulary
         let fixture = try RunFixture()
         func begin(_ manager: isolated RunManager) -> RunOrder {
             let order = startRefusedRuns(1, in: manager)[0]
+            // The report is held until the log is stored, but a node's connection releases it.
             if hasNewNode { manager.nodeConnected(servingAt: "") }
             #expect(manager.reported.count == 1 && fixture.reports.count == (hasNewNode ? 1 : 0))
             return order

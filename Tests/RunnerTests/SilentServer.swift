@@ -16,6 +16,7 @@ final class SilentServer: Sendable {
         var length = socklen_t(MemoryLayout<sockaddr_in>.size)
         unsafe withUnsafeMutablePointer(to: &address) { pointer in
             unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                // Port 0 lets the kernel choose a port, which `getsockname` then reads back.
                 _ = unsafe bind(made, $0, length)
                 _ = listen(made, 64)
                 _ = unsafe getsockname(made, $0, &length)

@@ -77,6 +77,7 @@ struct StuckRunTests {
         _ = try await firstNumber(order, fixture)
         await fixture.manager.kill(order.kill())
         let report = try await fixture.report(of: order)
+        // Rota sends CONT after TERM, so the process ends without waiting for the grace period.
         #expect(report.state == .killed && report.exit == .signal(15))
     }
 
@@ -165,6 +166,8 @@ struct StuckRunTests {
         await #expect(processExitsWith: .success) {
             try ChildReaper.adoptOrphans()
             let fixture = try RunFixture()
+            // The daemon prints its pid and survives TERM. It has its own session, an empty
+            // environment and closed streams, and its parent exits at once.
             let order = RunOrder.shell(
                 """
                 trap '' TERM

@@ -11,6 +11,7 @@ import Workers
 @testable import RunnerFixtures
 
 @Suite struct `A run in an application` {
+    /// The last action of a started remote run after `events`: `.finish(state, exit, ending)`.
     private func end(after events: [RunMachine.Event]) -> RunMachine.Action? {
         var rules = RunMachine.Rules()
         rules.isRemote = true
@@ -58,6 +59,7 @@ import Workers
         rules.isRemote = true
         var machine = RunMachine(rules)
         let events: [RunMachine.Event] = [
+            // `.inherited` means that the run was taken over from a previous runner.
             .inherited, .ended(.reported(.failed, .relaying("no such month"))),
         ]
         let actions = events.flatMap { machine.handle($0, at: MonotonicInstant(sinceBoot: .zero)) }
@@ -86,6 +88,7 @@ import Workers
             ]
             let report: Value = ["app": "billing", "worker": "web3/1/x", "runs": [item]]
             _ = await fixture.manager.handleReport(try WorkReport(report, tenant: "default"))
+            // The first kill is what the worker confirms with `cancelled`; the second is a repeat.
             await fixture.manager.kill(order.kill(grace: .zero))
         }
         let report = try await fixture.report(of: order)
@@ -150,6 +153,7 @@ import Workers
         let note = Reasons.endings.survivedKill().text
         #expect(try await second.report(of: order).reason.hasSuffix(note))
         #expect(try await second.log(of: order).last?.hasSuffix(note) == true)
+        // The process did end, so wait until the first runner has seen that too.
         _ = try await first.report(of: order)
     }
 }
@@ -170,6 +174,7 @@ import Workers
 
 private let killedByLi = Reasons.endings.killed("li")
 
+/// The ending for `reason` of a run that may still be running, because of `doubt`.
 private func doubted(_ reason: Reason, _ doubt: UnconfirmedEnd) -> RunEnding {
     RunEnding(reason, unconfirmedEnd: doubt).adding(note: doubt.note)
 }

@@ -42,6 +42,7 @@ import Workers
         return next
     }
 
+    /// `taken` means that the node accepted the reported result, which ended the run.
     @Test func `ends once, with its results, however often the end is sent`() async throws {
         #expect(try await sendReport("started") == ["go": true])
         #expect(
@@ -60,7 +61,7 @@ import Workers
             _ = await fixture.manager.handleReport(try WorkReport(report, tenant: "default"))
         }
         #expect(try await fixture.report(of: order).results.isEmpty)
-        _ = try await fixture.log(of: order)
+        _ = try await fixture.log(of: order)  // Waits until the log is complete.
         #expect(try await fixture.sink.facts(of: run).build == 417)
     }
 
@@ -75,6 +76,9 @@ import Workers
         #expect(large.offer == nil)
     }
 
+    /// `{{open}}` stands for two literal braces, and the local time is the epoch at UTC-03:30.
+    ///
+    /// With `fillsNames`, the job needs a release after 0.3.0, which `hasNewerNames` reports.
     @Test(arguments: [
         ("{{scheduled_day}} {{scheduled_time}}", "1969-12-31 20:30:00"),
         ("{{ time_zone }} {{ own name }} {{", "America/St_Johns {{ own name }} {{"),
@@ -91,6 +95,7 @@ import Workers
         #expect(order.offer?["local_time"] == "1969-12-31T20:30:00-03:30")
     }
 
+    /// Such a job lacks `fillsNames`, so these placeholders alone cause no expansion.
     @Test(arguments: ["{{ time_zone }}", "{{job}} {{json.instant}}", "{{open}}"])
     func `keeps names as text in a job of an earlier release`(text: String) {
         var task = WorkerTask(app: "billing", handler: "close")
@@ -110,6 +115,7 @@ import Workers
     @Test func `stays open while its handler ignores a kill`() async throws {
         _ = try await sendReport("started")
         await fixture.manager.kill(order.kill(grace: .zero))
+        // Giving back has no effect on a run that a worker has started.
         await fixture.manager.giveBack(order.grant.run)
         #expect(try await sendReport("running")?["cancel"] != nil)
         #expect(fixture.reports.isEmpty)
@@ -120,12 +126,13 @@ import Workers
     @Test func `stays open after its runner's death until its handler has stopped`() async throws {
         _ = try await sendReport("started")
         try await requireEventually {
+            // Wait until the first runner has written a line to the log.
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.lines.isEmpty
                 == false
         }
         let next = try await nextRunner()
         #expect(await next.manager.activeOrders.map(\.grant.run) == [order.grant.run])
-        await next.manager.giveBack(order.grant.run)
+        await next.manager.giveBack(order.grant.run)  // No effect, since the run has started.
         let answer = try await sendReport("running", to: next)
         #expect(answer?["go"] == true)
         #expect(answer?["cancel"] == "the runner of its node was ended")

@@ -110,6 +110,7 @@ import Vocabulary
         let stale = node.at(10.01, won: "c1") { _ in [.stale(current: newer)] }
         #expect(stale.hasPrefix("refresh job"))
         let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 9)])
+        // The newer calendar excludes all times after 9, so the new claim runs nothing.
         #expect(node.at(10.1, .calendars([closed])) == "read job; wake 11.100")
         #expect(
             node.at(10.2, .cursors([uid: Transcript.instant(1)]))
@@ -126,6 +127,7 @@ import Vocabulary
         let closed = calendar(hasAllDays: true, revision: 4, eras: [(false, 9)])
         _ = node.at(10.01, .calendars([closed]))
         let stale = node.at(10.02, won: "c1") { _ in [.stale(current: closed.revision)] }
+        // The node already has the revision that the store names, so it needs no `refresh job`.
         #expect(stale == "read job; wake 11.020")
     }
 

@@ -28,7 +28,7 @@ import Vocabulary
         // At four runs a second, the next one is allowed 250 ms after the first burst.
         let second = node.at(95.252, .deadlineReached)
         #expect(second.hasPrefix("claim c2: job 40→50 +50!"), "\(second)")
-        // What is on time needs no permit.
+        // By 97 there are new permits, so the catch-up continues with the run of 60.
         _ = node.at(95.26, won: "c2")
         _ = node.at(97, .deadlineReached)
         let last = node.at(97.01, won: "c3")
@@ -65,6 +65,7 @@ import Vocabulary
         _ = second.at(1.01, .cursors([uid: time(-400)]))
         let read = second.at(1.5, .deadlineReached)
         #expect(read.hasPrefix("read job"), "\(read)")
+        // The cursor has moved, so this second-ranked node waits another 250 ms plus jitter.
         let wait = second.at(1.51, .cursors([uid: time(-350)]))
         #expect(wait.hasPrefix("wake 1.7") || wait.hasPrefix("wake 1.8"), "\(wait)")
         #expect(second.at(1.9, .deadlineReached).hasPrefix("read job"))
@@ -84,11 +85,13 @@ import Vocabulary
             #expect(second.at(1.01, .cursors([uid: time(-400)])) == "wake 61.010")
             return second
         }
+        // It waits another minute if the cursor has moved, and claims once the cursor stands still.
         var patient = second()
         #expect(patient.at(61.02, .deadlineReached).hasPrefix("read job"))
         #expect(patient.at(61.03, .cursors([uid: time(-390)])) == "wake 121.030")
         _ = patient.at(121.04, .deadlineReached)
         #expect(patient.at(121.05, .cursors([uid: time(-390)])).hasPrefix("claim c1: job -390"))
+        // It claims at once if the first-ranked node is gone, or reports that it passes.
         var alone = second()
         let line = alone.at(3, .members([Candidate(name: ranked[1])]))
         #expect(line.hasPrefix("claim c1: job -400"), "\(line)")
@@ -126,6 +129,7 @@ import Vocabulary
         _ = node.at(20.02, won: "c2")
         node.clockOffset = .zero
         #expect(!node.at(25, .deadlineReached).contains("claim"))
+        // Times up to 3620 were decided before the jump back, so the next one is 3630.
         #expect(node.at(3_609, .deadlineReached) == "wake 3630")
     }
 
@@ -152,6 +156,7 @@ import Vocabulary
             skips: [.window: 22]
         ),
         SuspendCase(misfire: .latest, window: .seconds(60), runs: 0, skips: [.window: 24]),
+        // A suspended node has no valid store session, which counts as an outage of the store.
         SuspendCase(misfire: .latest, storeLoss: .skip, runs: 0, skips: [.store: 24]),
         SuspendCase(misfire: .all(limit: 100), storeLoss: .skip, runs: 0, skips: [.store: 24]),
     ]

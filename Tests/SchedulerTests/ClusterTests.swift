@@ -59,7 +59,10 @@ import Vocabulary
         #expect(one.starts == other.starts)
     }
 
-    /// Ninety seconds of faults, then thirty of health.
+    /// Simulates two minutes in which claims and notes between nodes fail at random.
+    ///
+    /// Nodes 0 to 2 may crash, and are back by second 80. Node 3 stalls from second 20 to 40, and
+    /// `job-0` is edited at second 45. Times are in milliseconds.
     private func runWithFaults(seed: UInt64) async throws -> Simulation {
         var random = SeededGenerator(seed: seed &* 977)
         var faults = Simulation.Faults()

@@ -89,6 +89,7 @@ import Vocabulary
             ]
         )
         let only = spec { $0.selector.nodes = [names[0]] }
+        // A doubtful node is still used if the job allows no other, or if all are doubtful.
         #expect(verdicts(doubtful, only).first == "a: in")
         let all = members { for index in $0.indices { $0[index].isClockSkewed = true } }
         #expect(verdicts(all, spec()) == ["a: in", "b: in", "c: in", "d: in"])
@@ -191,6 +192,7 @@ import Vocabulary
             periods: [.init(schedule: schedule, isPaused: false, through: .endOfTime)],
             lastEraEnd: nil
         )
+        // The division rounds down to a full hour; the times are its minutes 7, 14, 21 and 28.
         let hour = Instant(unixSeconds: 1_000_080_000 / 3_600 * 3_600)
         let ordinals = [7, 14, 21, 28].map {
             minutely.ordinal(of: hour.advanced(by: .seconds($0 * 60)))

@@ -36,13 +36,16 @@ import Vocabulary
             model[slot] = nil
         }
 
+        /// Files `slot` through a cached reference to a list, without updating `model`.
         mutating func file(_ slot: JobSlot, in bucket: inout FireQueue.BucketRef) {
             var record = jobs[record: slot]
             queue.file(slot, &record, in: &bucket, &jobs)
             jobs[record: slot] = record
         }
 
-        /// The next slot, after lists in its way were opened.
+        /// Returns the earliest slot and its time, without removing it.
+        ///
+        /// If a second's list comes first, its slots are requeued with their exact times.
         mutating func first() -> (slot: JobSlot, at: Instant)? {
             while let first = queue.first(jobs) {
                 if case .slot(let slot, let at) = first { return (slot, at) }

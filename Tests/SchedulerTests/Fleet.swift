@@ -39,7 +39,9 @@ struct Fleet {
         var known: [UID: Revision] = [:]
         /// The jobs of each claim that is in flight.
         var claiming: [RequestID: [UID]] = [:]
-        /// Of these, those that the store may have taken: a refused repetition settles nothing.
+        /// The claims whose outcome was unknown, so that the store may have accepted them.
+        ///
+        /// Such a claim stays in `claiming` even if its repetition is refused.
         var unsettled: Set<RequestID> = []
         var wakeUpTimer = WakeUpTimer()
     }
@@ -137,6 +139,8 @@ struct Fleet {
     // MARK: What happens from outside
 
     /// Commits a job's new state; each node receives it after its own delay.
+    ///
+    /// `period` is the schedule's interval in seconds, or `nil` for a job without a schedule.
     mutating func edit(
         _ uid: UID,
         period: Int64?,
@@ -152,6 +156,7 @@ struct Fleet {
                 edits: []
             )
         var job = row.entry.job
+        // The schedule that this edit replaces is kept as an era, which ends now.
         if let last = row.edits.last {
             job.eras.append(
                 Era(
@@ -241,6 +246,8 @@ struct Fleet {
         now = end
     }
 
+    /// Whether the node itself handles `message`, which must then wait while the node is paused.
+    ///
     /// A request in flight reaches the store although its sender is paused.
     private func isForNode(_ message: Message) -> Bool {
         switch message {

@@ -33,6 +33,7 @@ struct FleetStore {
 
     var jobs: [UID: JobRow] = [:]
     var pendingStarts: [PendingStart] = []
+    /// How often each pending start has been granted.
     var startRuns: [PendingStartID: Int] = [:]
     private(set) var head: UInt64 = 0
     private var renewals: [Int: Instant] = [:]
@@ -72,7 +73,7 @@ struct FleetStore {
         return true
     }
 
-    /// `nil`: the session is dead.
+    /// Decides `items`, or repeats the answer to a known `id`; `nil` if the session is dead.
     mutating func claim(
         _ session: Int,
         _ id: RequestID,

@@ -16,6 +16,7 @@ import Vocabulary
 
     @Test func `without faults writes once per run, starts at once and reads nothing`() {
         var fleet = fleet(6, seed: 1, jobs: (0..<40).map { [1, 2, 5, 10][$0 % 4] })
+        // The first five seconds are a warm-up, whose counts are subtracted below.
         fleet.run(until: 5_000)
         let (wins, losses, reads) = (fleet.store.wins, fleet.store.losses, fleet.reads)
         let runs = fleet.starts.count
@@ -34,6 +35,7 @@ import Vocabulary
 
     @Test func `wakes an idle node once a second, however busy it was before`() {
         var fleet = fleet(3, seed: 1, jobs: [3_600])
+        // Keep the nodes busy with 50 manual starts, and count wake-ups only in the second minute.
         for number in Int64(1)...50 {
             fleet.run(until: number * 700)
             fleet.pendingStart(UID("plain-0"), number: number)
@@ -49,6 +51,7 @@ import Vocabulary
         for seed in UInt64(0)..<20 {
             var fleet = fleet(4, seed: seed, jobs: Array(repeating: 1, count: 24))
             fleet.run(until: 4_990)
+            // Node 0 stops just before the jobs are due at second 5, and nobody is told.
             fleet.stall(0, for: 60_000)
             fleet.lateness = []
             fleet.run(until: 9_500)
@@ -257,7 +260,7 @@ enum Judge {
         in row: FleetStore.JobRow,
         by moment: Instant
     ) -> Bool {
-        // Of the same millisecond, a claim may have come before the edit.
+        // An edit in the claim's millisecond may have come before or after it, so try both.
         let edits = [row.edits.last { $0.at <= moment }, row.edits.last { $0.at < moment }]
         return edits.contains { edit in
             guard let edit, !edit.isPaused, let period = edit.period else { return false }
@@ -274,7 +277,7 @@ enum Judge {
         var due: [(Instant, Bool)] = []
         for second in (first.unixSeconds + 1)...max(first.unixSeconds + 1, end.unixSeconds) {
             let instant = Instant(unixSeconds: second)
-            // An edit holds for what lies after it.
+            // An edit applies only to times strictly after it.
             guard instant <= end, let edit = row.edits.last(where: { $0.at < instant }),
                 let period = edit.period, second % period == 0
             else { continue }

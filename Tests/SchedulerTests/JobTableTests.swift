@@ -19,6 +19,7 @@ import Vocabulary
             var random = SeededGenerator(seed: seed)
             var table = JobTable()
             var model: [UID: (slot: JobSlot, revision: Revision, state: JobState, plan: Int)] = [:]
+            // Each step removes, adds or updates one of 600 jobs, in both the table and the model.
             for _ in 0..<4_000 {
                 let number = UInt64.random(in: 0..<600, using: &random)
                 // Some uids are irregular, that is, not 128-bit numbers.
@@ -107,6 +108,7 @@ import Vocabulary
             let slot = try #require(inserted)
             table.setPlan(of: slot, to: 0)
             table.setRevision(of: slot, to: Revision(epoch: 1, sequence: number))
+            // The footprint is sampled at every 5,000th job from 120,000 on.
             guard number >= 120_000, number % 5_000 == 0 else { continue }
             worst = max(worst, Double(table.footprint) / Double(number))
         }
@@ -116,6 +118,7 @@ import Vocabulary
     @Test func `holds the reserved number of jobs without growing`() {
         var table = JobTable()
         table.reserve(100_000)
+        // The first job allocates the first page of records.
         _ = table.insert(uid(1))
         let before = table.footprint
         // Records are allocated by the page, so this fills only the first page.

@@ -47,6 +47,7 @@ import Vocabulary
         #expect(first.at(10, .deadlineReached) == "wake 20")
         var second = node(1, entry(), off)
         #expect(claims(second.at(10, .deadlineReached)))
+        // If every clock is skewed, no node is left out.
         var alone = node(0, entry()) { for name in names { $0[name]?.isClockSkewed = true } }
         #expect(claims(alone.at(10, .deadlineReached)))
     }
@@ -88,6 +89,7 @@ import Vocabulary
 
     @Test func `without a free slot passes a due job to the others at once`() {
         var full = node(0, slots: 0, entry())
+        // While the job waits for a slot, the node asks to be woken a second after each event.
         #expect(full.at(10, .deadlineReached) == "pass 10; wake 11")
         // The pass is announced only once.
         #expect(full.at(10.1, .deadlineReached) == "wake 11.100")
@@ -134,6 +136,7 @@ import Vocabulary
         _ = early.at(9.99, .passed([note], by: ranked[0]))
         #expect(claims(early.at(10, .deadlineReached)))
         var third = node(2, entry())
+        // The third node waits two staggers; each pass by a node ahead of it takes one off.
         #expect(third.at(10, .deadlineReached).hasPrefix("wake 10.5"))
         let wake = third.at(10.01, .passed([note], by: ranked[1]))
         #expect(wake.hasPrefix("wake 10.2") || wake.hasPrefix("wake 10.3"), "\(wake)")
@@ -187,6 +190,7 @@ import Vocabulary
                 ])
             ]
         }
+        // The node announces the run, and goes first next time, now that it is the last node.
         #expect(line.contains("ran job@\(ranked[0])"), "\(line)")
         #expect(claims(first.at(20, .deadlineReached)))
     }
@@ -210,6 +214,7 @@ import Vocabulary
                 _ = node.at(second + 1.6, .cursors([uid: time(second)]))
             }
         }
+        // Each time was claimed without delay by exactly one of the three nodes.
         #expect(turns.sorted() == [10, 20, 30, 40, 50, 60])
     }
 

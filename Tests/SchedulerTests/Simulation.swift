@@ -67,7 +67,9 @@ final class Simulation {
     let store: InMemoryLeaseStore
     var nodes: [Node] = []
     var entries: [UID: JobEntry] = [:]
+    /// How often each attempt was started.
     var starts: [Start: Int] = [:]
+    /// The milliseconds from the scheduled time to the start, for every start.
     var lateness: [Int64] = []
     var claims = 0
     /// A hash of the events so far, with the constants of FNV-1a.
@@ -164,11 +166,13 @@ final class Simulation {
         }
     }
 
+    /// Crashes a node `delay` milliseconds from now, and restarts it `length` milliseconds later.
     func crash(_ index: Int, at delay: Int64, for length: Int64) {
         schedule(index, in: delay, .crash)
         schedule(index, in: delay + length, .restart, anyLife: true)
     }
 
+    /// Pauses a node until `instant`, in milliseconds since the beginning.
     func stall(_ index: Int, until instant: Int64) {
         nodes[index].stalledUntil = begin + instant
     }
@@ -200,6 +204,7 @@ final class Simulation {
             clock.now.withLock { $0 = max($0, next.at) }
             guard next.life == nil || next.life == nodes[next.node].life else { continue }
             let stalled = nodes[next.node].stalledUntil
+            // A stall postpones every event but a restart, the only one that has no `life`.
             if stalled > now, next.life != nil {
                 schedule(next.node, in: stalled - now, next.what)
                 continue
@@ -242,6 +247,7 @@ final class Simulation {
         }
     }
 
+    /// Tells each running node who is up, after a random delay that stands for failure detection.
     private func announceMembers() {
         let members = nodes.indices.filter { nodes[$0].isUp }.map { Candidate(name: Self.name($0)) }
         for other in nodes.indices where nodes[other].isUp {
@@ -269,6 +275,7 @@ final class Simulation {
             nodes[index].life = life
             handle(.trusted(until: nil), index)
         }
+        // The node trusts its 10 s session for 6 s, and renews it every 2.5 s.
         handle(.trusted(until: moment(index).monotonic.advanced(by: .seconds(6))), index)
         schedule(index, in: 2_500, .heartbeat)
     }
@@ -283,6 +290,7 @@ final class Simulation {
     ) async throws {
         claims += 1
         let delay = Int64.random(in: 1...15, using: &random)
+        // One roll picks among adjacent ranges: refused, lost, applied without a response, normal.
         let dice = Int.random(in: 0..<100, using: &random)
         if dice < faults.refused { return schedule(index, in: delay, .event(.claimRefused(id))) }
         if dice < faults.refused + faults.unknownLost {

@@ -102,9 +102,11 @@ import Vocabulary
             var ranking = Ranking(me: me)
             let group = ranking.acquire(spec, in: "default")
             let before = ranking.rank(Ranking.everybody, shard, .plain)
+            // No members are known yet, so the node has no rank.
             #expect(before == nil)
             var members = names.map { Candidate(name: $0, tags: ["disk": "ssd"]) }
             let changes = [ranking.update(members), ranking.update(members.reversed())]
+            // `update` reports a change, which the same members in another order are not.
             #expect(changes == [true, false])
             let rank = ranking.rank(Ranking.everybody, shard, .plain)
             #expect(rank == shard.ranked(names).firstIndex(of: me))

@@ -7,7 +7,7 @@ import Vocabulary
 ///
 /// By default a job is created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor
 /// from 1 to 10 and runs 10; `wake 11` asks to be woken then. `-1..60×1` skips one time in that
-/// range.
+/// range. `settle 60` tells the other nodes that all runs due by 60 are claimed or skipped.
 @Suite struct `Tenants on one node` {
     private let manyJobs = (100..<600).map { Transcript.entry("job-\($0)", every: 60) }
 
@@ -45,6 +45,7 @@ import Vocabulary
 
     @Test func `are claimed at once if the higher-ranked node does not serve them`() {
         let names = ["node-0", "node-1"].map { NodeName($0) }
+        // The top-ranked node serves only the tenant `small`, and the node under test is second.
         let first = VirtualShard(of: UID("job")).ranked(names)[0]
         var node = Transcript.node(1, of: 2)
         _ = node.at(0, members(2, serving: [first: "small"]))
@@ -56,7 +57,8 @@ import Vocabulary
         var node = Transcript.node(slots: 1_000)
         _ = node.at(1, .put(manyJobs))
         _ = node.at(60, .deadlineReached)
-        // The pause starts at 20 ms, and doubles with each claim that is refused entirely.
+        // The pause starts at 20 ms, and doubles with each claim that is refused entirely, so the
+        // first refusal makes it 40 ms.
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
         // It now tries only 32 runs at a time, in two claims of 16.

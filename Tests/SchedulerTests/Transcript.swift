@@ -49,6 +49,7 @@ struct Transcript {
         _ change: ([ClaimOutcome]) -> [ClaimOutcome] = { $0 }
     ) -> String {
         guard let plan = plans[name] else { return "there was no \(name)" }
+        // Each item's fencing tokens begin at another multiple of 10.
         let outcomes = plan.items.enumerated().map { index, item in
             ClaimOutcome.won(grants(of: item, from: Int64(index * 10)))
         }

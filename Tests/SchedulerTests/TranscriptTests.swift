@@ -96,7 +96,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached) == "wake 20")
         let me = Candidate(name: NodeName("node-0"), tags: ["disk": "ssd"])
         _ = node.at(11, .members([me]))
-        // Nobody was there at 10; the audit after the change finds that.
+        // No node could run the job at 10. The change of members makes this one reread its cursor.
         #expect(node.at(12, .deadlineReached) == "read job; wake 13")
         #expect(node.at(12.01, .cursors([uid: time(1)])) == "claim c1: job 1→10 +10; wake 13.010")
     }
@@ -116,6 +116,7 @@ import Vocabulary
         _ = node.at(1, .put([entry()]))
         _ = node.at(10, .deadlineReached)
         let line = node.at(10.02, won: "c1") { _ in [.taken(cursor: time(-5))] }
+        // `--5..0×1` is a skip from -5 to 0: the time 0 is missed, and only 10 runs.
         #expect(line == "claim c2: job -5→10 --5..0×1 misfire +10; wake 11.020")
     }
 
@@ -155,6 +156,7 @@ import Vocabulary
         #expect(node.at(10.01, .trusted(until: nil)) == "read job; wake 11.010")
         #expect(node.at(10.02, .cursors([uid: time(1)])) == "wake 11.020")
         let until = MonotonicInstant(sinceBoot: .seconds(120))
+        // The claim is won after the trust has ended, so its run is not started.
         #expect(node.at(10.03, won: "c1") == "wake 11.030")
         #expect(node.at(12, .trusted(until: until)) == "read job; wake 13")
         #expect(node.at(12.1, .cursors([uid: time(1)])) == "claim c2: job 1→10 +10; wake 13.100")
@@ -188,6 +190,7 @@ import Vocabulary
         var node = Transcript.node(slots: 1)
         let all = entry { $0.spec.misfire = .all(limit: 5) }
         _ = node.at(1, .put([all, Transcript.entry("other", every: 30)]))
+        // The one slot goes to the run that is on time. `job` catches up once a slot is free.
         #expect(node.at(30, .deadlineReached) == "claim c1: other 1→30 +30; wake 31")
         #expect(node.at(30.02, won: "c1") == "start other 30; settle 30; wake 31.020")
         #expect(node.at(30.1, .slots(free: 1)) == "claim c2: job 1→10 +10!; wake 31.100")
@@ -319,7 +322,8 @@ import Vocabulary
         for second in 6...60 {
             #expect(!node.at(Double(second), .deadlineReached).contains("claim"), "\(second)")
         }
-        // There is room now, and the store reports that again while the claim is in flight.
+        // The store lists the start again at 61, and once more while that claim is in flight. The
+        // second listing causes a third claim, although the second claim also finds it taken.
         _ = node.at(61, .pendingStarts([start]))
         #expect(node.at(61.4, .deadlineReached).hasPrefix("claim c2: job trigger 7"))
         _ = node.at(61.41, .pendingStarts([start]))
@@ -334,7 +338,7 @@ import Vocabulary
         _ = node.at(10, .deadlineReached)
         #expect(node.at(10.02, won: "c1") { _ in [.early(clock: time(9))] } == "wake 11.020")
         node.clockOffset = .seconds(-3_600)
-        // 10.5 - 3,600 seconds: the delay ends five seconds later, not an hour.
+        // The wall clock now reads 10.5 - 3,600 = -3,589.5. The delay ends 5 s later, not an hour.
         #expect(node.at(10.5, .deadlineReached) == "wake -3584.500")
         #expect(node.at(16, .deadlineReached) == "read job; wake -3583")
         #expect(node.at(16.1, .cursors([uid: time(1)])) == "wake 10")

@@ -44,6 +44,7 @@ private struct VerdictCase {
             )
         }
         self.absences = absences
+        // `edge` is the second at which the latest era so far ends.
         var edge = start - draw(0...20)
         for _ in 0..<draw(0...4) {
             edge += draw(1...60)
@@ -83,6 +84,7 @@ private struct VerdictCase {
             job.spec.storeLoss == .skip && last - second > 5
                 && absences.contains { seconds(second) > $0.from && seconds(second) <= $0.through }
         }
+        // Only the newest time that may run is still on time when it is over five seconds old.
         let newest = due.last { !$0.isPaused && !isAway($0.second) }?.second
         var caughtUp = 0
         var verdicts: [Int64: Verdict] = [:]
@@ -125,6 +127,7 @@ private struct VerdictCase {
                 }
             }
             for skip in plan.skips {
+                // A skip gives only a range and a count, so its due times come from the model.
                 let inside = naive.keys.filter {
                     $0 > second(skip.from) && $0 <= second(skip.through)
                 }

@@ -110,6 +110,7 @@ func skip(
     @Test func `misfire latest catches up once, for the newest missed time`() throws {
         let plan = try plan(job(every: 600), from: seconds(-400), at: seconds(2_100))
         #expect(plan.runs == [Run(seconds(2_000), .catchUp)])
+        // The times 200, 800 and 1,400 are skipped; 2,000 is past the start deadline of 60 s.
         #expect(plan.skips == [skip(-400, 1_400, 3, .misfire)])
     }
 
@@ -154,6 +155,7 @@ func skip(
         }
         let plan = try plan(job, from: seconds(-400), at: seconds(2_100))
         #expect(plan.runs == [Run(seconds(1_400), .catchUp), Run(seconds(2_000), .catchUp)])
+        // The window reaches back to second 1,100, which excludes the times 200 and 800.
         #expect(plan.skips == [skip(-400, 800, 2, .window)])
     }
 
@@ -193,6 +195,7 @@ func skip(
         }
         let plan = try plan(job, from: seconds(0), at: seconds(305))
         #expect(plan.runs == [Run(seconds(20), .catchUp)])
+        // Of the missed times 10 and 20, the later one runs; the 28 from 30 to 300 are paused.
         #expect(plan.skips == [skip(0, 10, 1, .misfire), skip(20, 300, 28, .paused)])
     }
 

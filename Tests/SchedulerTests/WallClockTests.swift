@@ -9,6 +9,9 @@ import Vocabulary
 /// created at 1 and due every 10 s. `claim c1: job 1→10 +10` moves its cursor from 1 to 10 and runs
 /// 10; `wake 11` asks to be woken then. `-1..60×1` skips one time in that range.
 ///
+/// `Transcript.node(1, of: 2)` ranks second for the job. While it is flagged `isClockSkewed`, it
+/// leaves the job to the first node. `.cursors` answers a `read` with the store's cursor.
+///
 /// The seconds passed to `at` are true time, but a `wake` is by the node's clock, which adds
 /// `clockOffset`. While a read or a claim is pending, the node wakes after 1 s at the latest.
 @Suite struct `A node whose wall clock is wrong` {
@@ -64,8 +67,8 @@ import Vocabulary
     @Test func `returns to its own clock after a while`() {
         var node = ahead(.latest)
         node.clockOffset = .zero
-        // After the clock has jumped back, the hold is cut to 5 s. By then the store's time, which
-        // was read at 4.02 and is used for 10 s, no longer applies.
+        // After the clock has jumped back, the hold is cut to 5 s, so it ends at 14.1. The store's
+        // time, which was read at 4.02 and is used for 10 s, no longer applies at that point.
         #expect(node.at(9.1, .deadlineReached) == "wake 14.100")
         #expect(node.at(14.1, .deadlineReached).hasPrefix("read job"))
         #expect(node.at(14.2, .cursors([uid: time(0)])) == "claim c2: job 0→10 +10; wake 15.200")

@@ -19,6 +19,7 @@ import Vocabulary
         return node
     }
 
+    /// A report that the app's workers have `free` slots for `handler`.
     private func slots(_ free: Int, _ handler: String = "close") -> SchedulerEvent {
         .workers([WorkerSlots(app: Self.app, build: 1, handlers: [handler], free: free)])
     }
@@ -41,6 +42,7 @@ import Vocabulary
         #expect(node.at(10.5, slots(1)).contains("claim c2"))  // A new report frees it.
     }
 
+    /// `job` is pinned to the node `name`, and `isSent` is whether its worker is sent elsewhere.
     @Test(arguments: [("node-0", false), ("other", true), ("drained", false), ("absent", false)])
     func `redirects a worker whose jobs only another node can run`(name: String, isSent: Bool) {
         var node = node(jobs: ["job"])
@@ -66,8 +68,10 @@ import Vocabulary
 
     @Test func `needs no slot of the node, but the node must accept runs`() {
         var node = node(jobs: ["a", "b"])
+        // The node itself has no free slot, and the worker has two.
         _ = node.at(2, .slots(free: 0))
         _ = node.at(2, slots(2))
+        // A copy of the node that accepts no runs claims nothing, and its runs keep waiting.
         var drained = node
         drained.machine.limitWorkerRuns(to: 0, reserving: [:])
         #expect(!drained.at(10, .deadlineReached).contains("claim"))

@@ -36,6 +36,7 @@ import Testing
             var damaged = frames[0]
             damaged[place] ^= 1
             #expect(opener.open(damaged) == nil)
+            // After one failure, the opener refuses even an intact frame.
             #expect(opener.open(frames[1]) == nil)
         }
     }
@@ -47,6 +48,7 @@ import Testing
         var moved = try #require(FrameOpener(key: key, header: header.reversed()))
         #expect(moved.open(frames[0]) == nil)
         #expect(FrameOpener(key: key, header: []) == nil)
+        // These lengths lie on both sides of that of an empty frame, `FrameSealer.overhead`.
         for count in 0..<40 {
             var opener = try #require(FrameOpener(key: key, header: header))
             #expect(opener.open([UInt8](repeating: 0, count: count)) == nil)

@@ -63,6 +63,7 @@ import Testing
     }
 
     @Test func `refuses bytes of any length instead of trapping`() {
+        // The random bytes serve first as the message, and then also as the nonce.
         for count in 0..<40 {
             let bytes = SecureRandom.bytes(count)
             #expect(Sealer.open(bytes[...], nonce: nonce, additional: [], key: key) == nil)

@@ -10,6 +10,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Entra ID's `xms_edov` counts only if there is no `email_verified`.
             (["email_verified": true], true), (["email_verified": "true"], true),
             (["xms_edov": true], true), (["email_verified": false], false),
             (["email_verified": "false"], false), (["email_verified": .null], false), ([:], false),
@@ -54,6 +55,7 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // A name may itself contain dots. In the last row it is preferred to the path.
             ("groups", ["groups": "ops"]),
             ("realm_access.roles", ["realm_access": ["roles": ["ops"]]]),
             ("https://example.org/groups", ["https://example.org/groups": ["ops"]]),
@@ -67,6 +69,7 @@ import Vocabulary
     }
 
     @Test func `distinguish omitted groups from having no groups`() {
+        // Beyond 200 groups, Entra ID sends a reference or a flag instead of the groups.
         #expect(claims(["_claim_names": ["groups": "src1"]]).hasTooManyGroups)
         #expect(claims(["hasgroups": true]).hasTooManyGroups)
         #expect(!claims([:]).hasTooManyGroups)

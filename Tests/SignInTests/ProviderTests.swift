@@ -45,6 +45,8 @@ import Vocabulary
 
     @Test(
         arguments: [
+            // Each case makes one check fail. A second audience (`aud`) is allowed only if the
+            // authorized party (`azp`) is `rota`; `exp` must be a number after time 0.
             ["iss": "https://other.example"], ["aud": ["other"]], ["azp": "other"], ["exp": 0],
             ["nonce": "old"], ["sub": ""], ["aud": ["rota", "other"]], ["exp": .number(-0.5)],
             ["exp": "1"], ["aud": ["rota", "other"], "azp": "other"],

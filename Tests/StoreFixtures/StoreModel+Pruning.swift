@@ -20,6 +20,7 @@ extension StoreModel {
         }
         pruneEvents(before: now - retention.events)
         removed += pruneTombstones(now - retention.tombstones)
+        // The newest `retention.batches` change batches are kept, and always at least one.
         let lastDropped = Int64(clamping: head.revision.sequence) - Int64(max(1, retention.batches))
         if lastDropped > 0 {
             compactedThrough = max(compactedThrough, UInt64(lastDropped))
@@ -58,10 +59,12 @@ extension StoreModel {
     private mutating func pruneTombstones(_ oldest: Instant) -> Int {
         for job in jobs.values.map(\.cursor) where job.open == 0 {
             guard let deletedAt = job.deletedAt, deletedAt < oldest else { continue }
+            // The job's fence is remembered, so that a later job with its name gets higher ones.
             counters.minimumFence = max(counters.minimumFence, job.fence)
             jobs[job.uid] = nil
             runs = runs.filter { $1.record.key.job != job.uid }
         }
+        // A tombstone stays while it is recent, or while its job's state still exists.
         let kept = objects.filter { _, record in
             !record.isDeleted || record.updatedAt >= oldest || jobs[record.uid] != nil
         }

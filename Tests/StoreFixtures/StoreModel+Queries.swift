@@ -70,6 +70,7 @@ extension StoreModel {
         }
     }
 
+    /// Returns timers until their data reaches `bytes`; a read by hash is never cut.
     func timerPage(_ query: TimerQuery, bytes: Int) -> TimerPage {
         if case .withHash = query { return TimerPage(timers(query), isCut: false) }
         var page: [TimerRecord] = []
@@ -83,7 +84,7 @@ extension StoreModel {
 
     func timerSummary(at now: Instant) -> TimerSummary {
         var summary = TimerSummary(at: now)
-        // Avoids hashing, because a simulated node calls this every two seconds.
+        // An array avoids hashing, which matters since a node calls this every two seconds.
         var sums: [(job: UID, state: TimerState, count: Int, oldest: Instant)] = []
         var grouped: [UID: Instant] = [:]
         for timer in timers.values {
@@ -104,6 +105,7 @@ extension StoreModel {
         for sum in sums {
             let job = jobs[sum.job]?.cursor
             let name = job?.isDeleted == false ? job?.name : nil
+            // `endOfTime` remains only if all of these timers are grouped.
             let oldest = sum.oldest == .endOfTime ? nil : sum.oldest
             summary.add(sum.count, sum.state, since: oldest, of: sum.job, named: name)
         }

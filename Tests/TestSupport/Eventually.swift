@@ -40,6 +40,7 @@ package func requireEventually(
     while true {
         let asked = ContinuousClock.now
         if try await condition() { return }
+        // The time is from before the check, so one check always begins after the deadline.
         try #require(
             asked < deadline,
             "the condition did not come true",

@@ -18,7 +18,7 @@ package enum PostgresServer {
     /// Whether the URLs lead through PgBouncer, as `ROTA_TEST_POOLER` asks.
     package static let isPooled = ProcessInfo.processInfo.environment["ROTA_TEST_POOLER"] != nil
 
-    /// The URL that leads past the pooler, if there is one.
+    /// The URL that bypasses any pooler; behind one, the server itself listens on 127.0.0.2.
     package static func direct(_ url: String) -> String {
         isPooled ? url.replacing("@127.0.0.1:", with: "@127.0.0.2:") : url
     }

@@ -31,7 +31,7 @@ package final class ServerProxy: Sendable {
     package init(to target: String, roundTrip: Duration = .zero) throws {
         self.roundTrip = roundTrip
         guard let target = SocketAddress(target), let any = SocketAddress("127.0.0.1:0") else {
-            throw SystemError(code: 22, while: "read \(target)")
+            throw SystemError(code: 22, while: "read \(target)")  // EINVAL
         }
         self.target = target
         listener = try Socket.listener(at: any)

@@ -107,6 +107,7 @@ package final class TestChild: Sendable {
     /// and those tests run one at a time.
     package static func outputHoldingThread(of words: [String]) throws -> String {
         let command = Self.command(words)
+        // The failure is only a placeholder, which the loop replaces before `ended` is signalled.
         let started = Mutex<Result<TestChild, any Error>>(.failure(CancellationError()))
         let ended = DispatchSemaphore(value: 0)
         loop.call {

@@ -61,6 +61,7 @@ extension SourceFile {
             let isTest = line.trimmed.hasPrefix("@Test")
             let isHelper = line.has("func ") && !line.has("func `") && !line.isComment
             guard isTest || isHelper else { return nil }
+            // A function ends on its first line, or at the next brace with the same indentation.
             let close = line.prefix { $0 == " " } + "}"
             let end = line.hasSuffix("}") ? index : lines[index...].firstIndex { $0 == close }
             return FunctionText(number: index + 1, lines: lines[index...(end ?? index)])

@@ -7,7 +7,9 @@ import Testing
         let group: String?
     }
 
+    /// The modules that ARCHITECTURE.md lists, by name.
     let drawn: [String: Module]
+    /// The modules in `Sources`, each with the modules that it imports.
     let found: [String: Set<String>]
 
     init() throws {
@@ -49,6 +51,7 @@ import Testing
     @Test(arguments: ["LockLease", "Manifests", "Scheduler"])
     func `lead to no database from`(module: String) {
         let below = modules(below: module)
+        // This shows that imports were found at all, so that the next check means something.
         #expect(below.contains("Vocabulary"))
         #expect(below.intersection(["CSQLite", "CPostgres", "CODBC", "CCurl"]) == [])
     }

@@ -45,7 +45,8 @@ struct SourceFile {
         let starts = numbered.filter { keywords.contains(where: $0.line.has) && !$0.line.isComment }
         return starts.compactMap { number, line in
             let indent = line.prefix { $0 == " " }
-            // The parameters of a wrapped signature are indented further.
+            // `number` counts from 1, so as an index it selects the next line.
+            // Lines of a signature are indented further, or begin with `)`, `>` or `{`.
             let continuation = lines[number...].prefix {
                 [" ", ")", ">", "{"].contains(where: $0.dropFirst(indent.count).hasPrefix)
                     && $0.hasPrefix(indent)

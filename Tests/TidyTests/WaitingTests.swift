@@ -17,6 +17,7 @@ import Testing
     }
 
     @Test func `for a child hold a thread only to start a server that all of them share`() {
+        // `TestChild.swift` declares the function; only the two shared servers may call it.
         let found = places(of: ["outputHoldingThread"], in: files).map { $0.prefix { $0 != ":" } }
         #expect(
             found == [

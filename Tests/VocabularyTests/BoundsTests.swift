@@ -53,6 +53,7 @@ import Vocabulary
     }
 
     @Test func `are counted also beside one that lacks a value`() {
+        // The secret has no value, which is no error here. The 5,000 KiB exceed the 4 MiB limit.
         var task = SQLTask(connection: "{{secret.NONE}}", statement: "SELECT 1")
         #expect(fits(.sql(task)))
         task.parameters = [Self.text(5_000)]
@@ -111,6 +112,7 @@ import Vocabulary
             from: "#/a",
             to: "#/b"
         )
+        // The 101st entry only says that there are more; exactly 100 errors need no such entry.
         #expect(problem.errors.count == 101 && problem.errors[99].pointer == "#/b/99")
         #expect(problem.errors.last?.detail == "there are more than 100 errors; fix these first")
         #expect(

@@ -43,13 +43,14 @@ import Vocabulary
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))
+        // These two patterns are refused because they expand beyond the limit of 1,000 steps.
         #expect(throws: ValidationError.self) {
             try BytePattern("((a{100}){100}){100}")
         }
         #expect(throws: ValidationError.self) {
             try BytePattern("((((){1000}){1000}b){1000}){9}")
         }
-        // The two patterns above expand beyond 1,000 steps, and groups may nest only 20 deep.
+        // Groups may nest only 20 deep.
         let deep = String(repeating: "(", count: 50) + String(repeating: ")", count: 50)
         #expect(throws: ValidationError.self) { try BytePattern(deep) }
     }
@@ -67,6 +68,7 @@ import Vocabulary
     }
 
     @Test func `a template is filled with values, which are never templates themselves`() throws {
+        // `{{open}}` stands for a literal `{{`.
         let template = try TaskTemplate("a {{job}}/{{ instant }} {{open}}x}} {{secret.P}}")
         let values = ["job": "{{run}}", "instant": "T", "secret.P": "s"]
         #expect(try template.filled(with: values) == "a {{run}}/T {{x}} s")

@@ -50,12 +50,13 @@ import Vocabulary
             #expect(detail(text, template: true) != nil, "\(text)")
         }
         #expect(detail("DSN=a;Pwd={{secret.A}}", template: true)?.contains("password: ") == true)
-        // What is filled in may complete it to something else, and is judged again.
+        // A template is validated again once it is filled in, since a value may add a driver.
         #expect(detail("DSN=a;Driver=/tmp/evil.so") != nil)
     }
 
     @Test func `no input causes a trap`() {
         var random = SeededGenerator(seed: 3)
+        // U+FFFC is the character that the parser substitutes for a name in double braces.
         let pieces = ["DSN", "=", ";", "{", "}", "}}", "{{", " ", "driver", "/", "x", "\u{FFFC}"]
         var refused = 0
         for _ in 0..<5_000 {
@@ -67,6 +68,7 @@ import Vocabulary
                 refused += 1
             }
         }
+        // Each of the 5,000 texts is parsed twice.
         #expect((1..<10_000).contains(refused), "some texts are sound, and some are not")
     }
 }

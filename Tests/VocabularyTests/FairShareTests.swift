@@ -39,6 +39,7 @@ import Vocabulary
 
     @Test func `of a round may be exceeded by its last item, and is not used by other tenants`() {
         var share = RoundShare(limit: 10)
+        // A tenant may take an item of any size as long as it has used less than 10.
         let items = [("a", 9), ("a", 100), ("a", 1), ("b", 10), ("b", 1)]
         let taken = items.map { tenant, size in share.take(size, for: tenant) }
         #expect(taken == [true, true, false, true, false])
@@ -77,7 +78,7 @@ import Vocabulary
         var held = Occupancy()
         let holders = ["a", "b"].map { Occupancy.Holder(tenant: $0, name: "x") }
         for _ in 0..<100 {
-            // The first takes all that it can, and only its runs end.
+            // Both take all that they may; a run of the first ends whenever it holds more.
             for holder in holders { _ = fill(64, for: holder, in: &held) }
             if held[holders[0]].own > held[holders[1]].own { held.add(-1, for: holders[0]) }
         }

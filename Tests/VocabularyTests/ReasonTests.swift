@@ -7,6 +7,7 @@ import Vocabulary
     private let noon = Instant(unixSeconds: 43_200)
 
     @Test func `has as data what its sentence says`() {
+        // The arguments fill the names in order of first use; `{jobs/ or }` joins with " or ".
         let waits = Sentence<[String], Instant, Duration, Reason>(
             "waits",
             "{jobs/ or } until {end}, for {length}: {why}; so {jobs}"
@@ -35,6 +36,7 @@ import Vocabulary
     }
 
     @Test func `handles counts, and treats 0 as a present value`() {
+        // `{count/run/runs}` chooses the singular or the plural.
         let runs = Sentence<Int?>("runs", "[[{count} {count/run/runs}||unknown]]")
         #expect([0, 1, 2, nil].map { runs($0).text } == ["0 runs", "1 run", "2 runs", "unknown"])
     }
@@ -46,6 +48,7 @@ import Vocabulary
     }
 
     @Test func `of a refusal has the values of its hint, too`() {
+        // The last argument is a similar name, which only the hint mentions.
         let problem = Problems.general.noSuchObject("job", "reprot", nil, "report")
         #expect(problem.kind == .notFound)
         #expect(problem.detail == "There is no job reprot.")

@@ -27,6 +27,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Each row is a path, the value of `parameters.id`, and the filled path. Only a `.` or
+        // `..` segment that a value creates in the path is refused.
         ("{{parameters.id}}", "a.b", "a.b"), ("{{parameters.id}}", "...", "..."),
         ("{{parameters.id}}", "a/b?c#d", "a%2Fb%3Fc%23d"),
         ("{{parameters.id}}", "%2e%2e", "%252e%252e"), ("v{{parameters.id}}", "..", "v.."),
@@ -47,6 +49,7 @@ import Vocabulary
 
 @Suite struct `A name with the json prefix` {
     @Test func `gives a value that cannot end its string`() throws {
+        // `{{job}}` has no prefix, so its quote, the last character of the result, is not escaped.
         let template = try TaskTemplate(#""{{json.parameters.a}}" "{{ json.secret.S }}" {{job}}"#)
         let values = [
             // U+0301 combines with the quote into one `Character`; the quote must still be escaped.

@@ -59,6 +59,7 @@ import Vocabulary
     }
 
     @Test func `invisible characters are shown in quotes`() {
+        // The byte order mark (FEFF), the no-break space (00A0) and the tab (0009) are spelled out.
         #expect("\u{FEFF}0 4\u{A0}* x\ty".escapingInvisibles == "U+FEFF0 4U+00A0* xU+0009y")
         #expect("Müller, 王".escapingInvisibles == "Müller, 王")
     }

@@ -7,6 +7,7 @@ import Vocabulary
 
     /// Why the end of a run is unconfirmed, or `nil` if it is certain.
     ///
+    /// `task` is `nil` if the job is gone.
     /// `reason` is the text of an old record, from which the facts are inferred.
     private func doubt(_ state: RunState, _ reason: String, _ task: TaskSpec?) -> UnconfirmedEnd? {
         doubt(state, RunEnding(legacyText: reason), task)

@@ -7,6 +7,7 @@ import Vocabulary
 /// variables that every task gets are left out.
 @Suite struct `The variables of a command` {
     @Test(arguments: [
+        // `$(dir)` is Kubernetes' spelling of a variable. Text in single quotes is scanned too.
         "rm -r $dir/", "rm \"${dir}\"", "${dir:-/tmp}", "${dir%/*}", "${#dir}", "${!dir}", "$(dir)",
         "$((1 + dir))", "a$dir", "${other:-$dir}", "'$$dir'", "é$dir€",
     ])
@@ -66,6 +67,7 @@ import Vocabulary
         ("A=1; echo $A $B", ["B"]), ("export A=$(date)\necho $A", []), ("A=${A:-x}; $A", ["A"]),
         ("echo $A; A=1", ["A"]), ("A=1 echo $A", ["A"]), ("curl -d A=1 && rm $A", ["A"]),
         ("for f in *; do rm $f; done", []), ("ls | while IFS= read -r a b; do $a $b; done", []),
+        // Predefined variables are left out, and `$(pwd)` and `$(date)` run known programs.
         ("cd $HOME; echo $ROTA_JOB $1 $? $(pwd)", []), ("echo $(date) $date", ["date"]),
     ])
     func `come from outside unless it has set them before`(text: String, names: [String]) {

@@ -47,6 +47,7 @@ import Workers
                 == WorkResponse.refusal
         )
         #expect(try sendReport("running", to: &lease, at: 2).response["cancel"] == "gone")
+        // The lease now belongs to the default worker, "a", so "late" cannot end it.
         #expect(try sendReport("cancelled", as: "late", to: &lease, at: 3).end == nil)
         #expect(try sendReport("cancelled", to: &lease, at: 4).end?.state == .lost)
     }
@@ -58,6 +59,7 @@ import Workers
         _ = try sendReport("running", to: &told, at: 1)  // The response carries the cancellation.
         #expect(try sendReport("failed", to: &untold, at: 2).end?.state == .failed)
         #expect(try sendReport("failed", to: &told, at: 2).end?.state == .lost)
+        // The worker says that this failure came before the cancellation, so it counts.
         let own = try sendReport("failed", with: ["before_cancel": true], to: &told, at: 2)
         #expect(own.end?.state == .failed)
     }

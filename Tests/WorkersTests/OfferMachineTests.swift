@@ -38,6 +38,7 @@ import Workers
     @Test mutating func `leave a new build's slot to the run that needs it`() throws {
         machine.open(try poll("new", build: 2), as: 1, at: at(0))
         machine.open(try poll("old"), as: 2, at: at(0))
+        // A comes first and fits either worker, but B needs build 2.
         try add("A")
         try add("B", build: 2)
         #expect(step(0) == [.respond(poll: 1, offers: ["B"]), .respond(poll: 2, offers: ["A"])])
@@ -72,6 +73,7 @@ import Workers
         machine.open(try poll("b"), as: 2, at: at(0))
         try add("R")
         #expect(step(0) == [.respond(poll: 1, offers: ["R"])])
+        // The first worker polls again without having begun the run, and does not get it twice.
         machine.open(first, as: 3, at: at(1))
         #expect(step(4.9) == [])
         #expect(step(5) == [.respond(poll: 2, offers: ["R"])])
@@ -101,6 +103,7 @@ import Workers
     }
 
     @Test mutating func `skip a drained host, and only that`() throws {
+        // A worker's id begins with its host, and `web30` only has `web3` as a prefix.
         machine.drained = ["acme": ["web3"]]
         machine.open(try poll("web3/1/x", free: 9, build: 9), as: 1, at: at(0))
         machine.open(try poll("web30/1/x"), as: 2, at: at(0))

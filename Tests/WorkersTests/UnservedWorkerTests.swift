@@ -14,6 +14,7 @@ import Workers
     }
 
     @Test mutating func `is sent to another node, whether it polls or reports`() throws {
+        // The worker belongs to the tenant acme. Only a report without runs can be refused.
         var idle = try report("a", "running")
         idle.items = []
         try serve("bank")
@@ -48,7 +49,8 @@ import Workers
     @Test func `stays until its runs have ended, if its library is older`() throws {
         var machine = OfferMachine()
         machine.admit(.only([]), as: NodeName("n1"))
-        // This poll has no `slots`, as from release 0.2.0, whose reports would follow a refusal.
+        // A poll without `slots` is from release 0.2.0. If refused, such a worker would send its
+        // reports to another node too, so it is refused only once its run has ended.
         for state in ["running", "succeeded"] {
             machine.apply(try report("a", state), at: at(0))
             let refusal = machine.refusal(of: try poll("a", build: 0))
@@ -77,7 +79,8 @@ import Workers
         machine.open(request, as: 1, at: at(0))
         machine.place(placement, at: at(0))
         #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
-        // A search lasts 10 seconds from its first refusal. The poll at 35 begins the next one.
+        // The worker is refused for 10 seconds, in which it searches for a better node. Then one
+        // poll is accepted, and the poll at 35 s begins the next search.
         let refusals = [at(0), at(9), at(10), at(35)].map { machine.redirect(request, at: $0) }
         #expect(refusals.map { $0?.kind } == [.unavailable, .unavailable, nil, .unavailable])
         machine.place(WorkerPlacement(), at: at(36))
@@ -88,6 +91,7 @@ import Workers
         var machine = OfferMachine()
         var placement = WorkerPlacement()
         placement.elsewhere = [AppName("billing", in: "acme"): ["close"]]
+        // The handler has jobs that may run on this node, and others that may not.
         placement.here = placement.elsewhere
         machine.place(placement, at: at(0))
         let request = try poll("a")

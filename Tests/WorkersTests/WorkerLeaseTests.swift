@@ -41,6 +41,7 @@ import Workers
         throws
     {
         receiveReport(try report("a", "started"), 1)
+        // The number is the time in seconds, so the silences last 29.9 s and then 30.1 s.
         #expect(receiveReport(try report("a", "running"), 30.9).response == ["go": true])
         #expect(receiveReport(try report("a", "running"), 61).response == WorkResponse.refusal)
         #expect(lease.expiry.state == .lost)

@@ -16,6 +16,7 @@ import Workers
     }
 
     @Test mutating func `counts for each app and tenant, and says which is full`() throws {
+        // Only 1,000 of these get an entry, so the tenant still has room for another app.
         try flood("billing", with: 5_000)
         let ofApp = machine.refusal(of: try poll("new"))
         #expect(ofApp?.kind == .rateLimited)

@@ -35,6 +35,7 @@ struct ProveCron {
         for round in 0..<rounds {
             for kind in ProofKind.allCases {
                 let batches = kind.batches(for: schedules)
+                // Each round runs the next fiftieth of this kind's batches.
                 let share = batches * round / rounds..<batches * (round + 1) / rounds
                 for batch in share { try prover.run(kind, batch: batch, into: &tally) }
             }
@@ -71,7 +72,7 @@ struct ProveCron {
 
     private static func printLine(_ line: String) {
         print(line)
-        // Also into a pipe at once.
+        // Flush, so that progress also appears at once when the output is a pipe.
         fflush(nil)
     }
 }

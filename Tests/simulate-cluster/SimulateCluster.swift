@@ -31,6 +31,7 @@ struct SimulateCluster {
             words.removeFirst(2)
         }
         guard words.isEmpty else { return fail("unknown word \(words[0])") }
+        // `nil` lets each seed draw its troubles.
         var troubles: [Trouble]?
         let list = options["troubles"]
         // As in `drawn,timers`, one trouble may be added to those that the seed draws.
@@ -106,6 +107,7 @@ struct SimulateCluster {
                     return (seed, outcome, isDeterministic)
                 }
             }
+            // Four scenarios run at a time: each one that ends starts the next.
             for _ in 0..<4 { add() }
             while let (seed, outcome, isDeterministic) = await group.next() {
                 add()
@@ -159,6 +161,7 @@ struct SimulateCluster {
 
     private static func runJudge(seeds: UInt64) {
         var failed = 0
+        // `nil` stands for a healthy cluster.
         for fault in [nil] + LastingFault.all.map(Optional.some) {
             let outcomes = (0..<seeds).map { JudgedScenario(seed: $0, fault: fault).run() }
             let overdue = outcomes.count(where: \.wasOverdue)

@@ -40,7 +40,7 @@ struct SimulateGossip {
         let began = ContinuousClock.now
         var failed = 0
         var events = 0
-        var slowest = (0.0, UInt64(0))
+        var slowest = (0.0, UInt64(0))  // The longest time to agreement, and its seed.
         for seed in seeds {
             let scenario = Scenario(seed: seed, nodes: nodes, faults: faults)
             let outcome = scenario.run()
@@ -80,6 +80,7 @@ struct SimulateGossip {
 
     private static func bench(nodes: Int) {
         let speed = SimulatorBench.run(nodes: nodes, seconds: 60, seed: 1)
+        // Both are virtual seconds per real second; `bare` moves the same packets without gossip.
         let ours = speed.virtualSeconds / speed.wallSeconds
         let bare = speed.virtualSeconds / speed.bareWallSeconds
         printLine("\(nodes) nodes joined after \(speed.joinedAfter ?? -1) virtual s")
@@ -101,7 +102,7 @@ struct SimulateGossip {
 
     private static func printLine(_ line: String) {
         print(line)
-        // Also into a pipe at once.
+        // Flush, so that the line appears at once even if the output is a pipe.
         fflush(nil)
     }
 }

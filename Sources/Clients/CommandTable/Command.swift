@@ -2,7 +2,6 @@
 
 internal import Vocabulary
 
-/// The definition of one command of a program.
 package struct Command: Equatable, Sendable {
     /// The words that name it, such as `["job", "add"]`; empty for a program with one command.
     package let path: [String]
@@ -157,8 +156,7 @@ package struct Option: Equatable, Sendable {
     package enum Count: Equatable, Sendable {
         /// Repeating the option is an error, because it would be ambiguous.
         ///
-        /// Global options are exempt: the last value wins, so that it can override a shell
-        /// alias.
+        /// Global options are exempt: the last value wins, so that it can override a shell alias.
         case once
         /// Every value is kept.
         ///

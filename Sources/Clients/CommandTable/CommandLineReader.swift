@@ -132,7 +132,6 @@ struct CommandLineReader {
 
     private var knownOptions: [Option] { (command?.options ?? []) + table.globalOptions }
 
-    /// Consumes the next word as the value of `option`.
     private mutating func value(of option: Option) throws(Stop) -> String {
         guard let value = rest.popFirst() else {
             throw .invalid(.valueMissing(option: option.name, value: option.valueName))
@@ -141,6 +140,7 @@ struct CommandLineReader {
     }
 
     private mutating func set(_ option: Option, to value: String) throws(Stop) {
+        // A global option may be repeated, so that it can override one that an alias sets.
         if option.takesValue, option.count == .once, options[option.name] != nil,
             !table.globalOptions.contains(where: { $0.name == option.name })
         {

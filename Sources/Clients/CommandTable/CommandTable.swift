@@ -132,7 +132,6 @@ package struct CommandTable: Equatable, Sendable {
     }
 }
 
-/// The result of parsing a command line.
 package enum Request: Equatable, Sendable {
     case run(Invocation)
     /// Help for the command or group with this path.

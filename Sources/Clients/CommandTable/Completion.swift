@@ -1,6 +1,5 @@
 // Shell completion: computes the candidates and generates the shell scripts.
 
-/// One completion candidate.
 package struct CompletionWord: Equatable, Sendable {
     package let word: String
     package let summary: String
@@ -26,7 +25,6 @@ package enum Completion: Equatable, Sendable {
     }
 }
 
-/// A shell with programmable completion.
 package enum Shell: String, CaseIterable, Sendable {
     case bash, zsh, fish
 }
@@ -142,6 +140,7 @@ private struct CompletionState {
         if word.hasPrefix("--") {
             return options.first { "--\($0.name)" == word && $0.takesValue }
         }
+        // In a group such as `-abc`, the letters after an option that takes a value are that value.
         for (index, letter) in word.enumerated().dropFirst() {
             guard let option = options.first(where: { $0.short == letter }) else { return nil }
             if option.takesValue { return index == word.count - 1 ? option : nil }

@@ -32,7 +32,7 @@ extension CommandTable {
         let options = rows(under: nil)
         let headings = command.options.compactMap(\.heading).withoutDuplicates
         guard headings.isEmpty else {
-            // With so many options, only what most people need goes on the first screen.
+            // Options have headings if there are many, so the first screen shows only common ones.
             sections += Self.section("Examples:", command.examples.prefix(2))
             sections += Self.section("Arguments:", arguments)
             sections += Self.section("Common options:", options) + details
@@ -118,7 +118,7 @@ extension CommandTable {
     ) -> [String] {
         guard !rows.isEmpty else { return [] }
         let widest = rows.map { $0.right.isEmpty ? 0 : $0.left.count }.max() ?? 0
-        let column = min(widest, labelWidthLimit) + 4
+        let column = min(widest, labelWidthLimit) + 4  // Two spaces on each side of a label.
         var lines = [heading]
         for row in rows {
             var texts = wrapped(row.right, width: width - column)

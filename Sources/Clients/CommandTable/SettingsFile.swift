@@ -7,7 +7,6 @@ internal import Vocabulary
 /// A line is `name = value`, a `#` comment, or empty. A value ends at the end of the line, or at a
 /// `#` that follows whitespace. A quoted value may contain such a `#`; the quotes are removed.
 package struct SettingsFile: Equatable, Sendable {
-    /// One line that sets something.
     package struct Setting: Equatable, Sendable {
         package let name: String
         package let value: String

@@ -92,9 +92,9 @@ public struct Connection: Sendable {
             do {
                 return try await ask(url, path, body, within: Self.requestTimeout, headers: headers)
             } catch let error as ErrorResponse where error.status < 500 {
-                if error.isNoSuchTimer { return .null }
+                if error.isNoSuchTimer { return .null }  // The caller takes null as "no timer".
                 lastError = error.description
-                if !error.isTransient { break }
+                if !error.isTransient { break }  // The refusal is final, so stop trying.
             } catch {
                 try Task.checkCancellation()
                 lastError = "\(url): \(error)"
@@ -123,7 +123,7 @@ public struct Connection: Sendable {
                 if isFinished(response) { return response }
                 status = "it is \(response["state"]?.text ?? "unfinished")"
             } catch let error as ErrorResponse where !error.isTransient && !error.isNoSuchTimer {
-                // A missing timer is not caught here but polled again: it may be in its outbox.
+                // A missing timer goes to the next clause and is retried: it may be in its outbox.
                 throw WorkerError(error.description)
             } catch {
                 try Task.checkCancellation()
@@ -138,7 +138,7 @@ public struct Connection: Sendable {
         throw WorkerError("there is no node URL; set ROTA_URL")
     }
 
-    /// Sends one request to the node at `url`, and remembers for the process whether it failed.
+    /// Sends one request, and marks `url` as failed unless it succeeds or is refused for good.
     private func ask(
         _ url: String,
         _ path: String,

@@ -180,7 +180,7 @@ public final class FakeCluster: Sendable {
         }
     }
 
-    /// Whether another timer of its group keeps its turn while it waits for its next attempt.
+    /// Whether `entry` must wait, as its group runs one timer at a time and another awaits a retry.
     private func isBlockedByGroup(_ entry: Entry, in entries: [Entry]) -> Bool {
         entry.group != nil && entry.timer.attempts == 0
             && specs[entry.job]?["timers"]?[NewTimer.groupLimitField] == .integer(1)
@@ -209,6 +209,7 @@ public final class FakeCluster: Sendable {
         var failure: (any Error)?
         do {
             try await worker.perform(run)
+            // Unlike a node, report that `AlreadyDone` ended the handler before its postponed work.
             if entry.isPostponed, run.isAlreadyDone.load(ordering: .relaxed) {
                 let advice = "catch AlreadyDone to go on"
                 let error = WorkerError(

@@ -53,7 +53,6 @@ public struct NewTimer: Sendable {
         self.time = time
     }
 
-    /// The timer as an item of a batch.
     var item: JSON {
         var item: [String: JSON] = [
             "key": .text(key), "if_exists": .text(replaces ? "replace" : "keep"),

@@ -50,7 +50,7 @@ struct Offer: Decodable, Sendable {
 extension Offer {
     /// The offer of a run that no node has made; attempts at the same work have the same `key`.
     init(testing handler: String, of job: String, payload: JSON?, due: Date, key: String) throws {
-        let time = due.ISO8601Format()
+        let time = due.ISO8601Format()  // It ends in `Z`, which `localTime` replaces by an offset.
         self.init(
             run: "test",
             fence: 1,

@@ -14,8 +14,7 @@ actor WorkLoop {
         var end: [String: JSON]?
         /// The end of a cancelled handler's grace period.
         var graceEnd: ContinuousClock.Instant?
-        /// Whether this worker no longer owns the run, which keeps its slot until the handler
-        /// returns.
+        /// Whether the run is no longer ours; it keeps its slot until the handler returns.
         var isDisowned = false
         /// Whether the shutdown cancelled the handler, rather than a node or the end of the lease.
         var isStopped = false
@@ -170,6 +169,7 @@ actor WorkLoop {
         // Only the node that gets our reports learns that we are leaving. The poll may be waiting
         // at another one, even behind the same address, which could still offer runs.
         inFlight[.poll]?.cancel()
+        // With no run left, requests in flight are awaited until 2 s after the shutdown began.
         let isDone = open.isEmpty && (inFlight.isEmpty || shutdownAt + .seconds(2) < .now)
         if isDone || shutdownAt + grace + Self.cancelGrace < .now { waiter.take()?.resume() }
     }
@@ -230,7 +230,7 @@ actor WorkLoop {
         // A new token takes a moment to reach every node.
         let isTokenRejected = status == 401 && began + .seconds(3) < .now
         let isPermanent = isTokenRejected || [400, 403, 404, 413, 422].contains(status)
-        // A poll can wait long for its first response, so an accepted report ends its startup.
+        // Polls may wait long, so for them startup is over once a report has been accepted.
         let isAtStartup = !accepted.contains(request == .poll ? .report : request)
         guard isPermanent, isAtStartup, !mayReachNode else {
             return logOnce("\(error); trying again")

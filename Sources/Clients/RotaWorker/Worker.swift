@@ -86,7 +86,7 @@ public struct Worker: Sendable {
             due: Date(),
             key: "test"
         )
-        offer.guard?["job"] = UUID().uuidString
+        offer.guard?["job"] = UUID().uuidString  // So `once` treats each test as new work.
         let run = Run(offer)
         try await perform(run)
         return run

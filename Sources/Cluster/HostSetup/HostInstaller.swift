@@ -87,7 +87,7 @@ struct HostInstaller {
         if isSystem, let service = try HostUser.named(HostLayout.serviceUser) {
             user = service
         } else if installer == nil {
-            plan.taskUser = nil
+            plan.taskUser = nil  // The task user may not exist, and no installer will create it.
         }
         // Both throw if a name or a setting is invalid, before anything is written.
         _ = try (names, settingsTexts())
@@ -98,7 +98,6 @@ struct HostInstaller {
         return "/" + whole.split(separator: "/").joined(separator: "/")
     }
 
-    /// The names of the members that this host will run.
     var names: [NodeName] {
         get throws { try programs.map { try MemberOptions.name(plan.name(of: $0)) } }
     }
@@ -123,7 +122,7 @@ struct HostInstaller {
 
     /// Runs the installer of an unpacked release, which creates the service's user.
     mutating func runInstaller() throws {
-        // Repeating the command of an old release must not undo an upgrade.
+        // An installed host skips it, so that an old release's command cannot undo an upgrade.
         if let installer, installed == nil || !FileStore.exists(ServiceProcess.installedFolder) {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
                 let service = try HostUser.named(HostLayout.serviceUser)
@@ -223,6 +222,7 @@ struct HostInstaller {
     func install(_ ring: KeyRing, storeURL: String, authority: String, authorityKey: String?) throws
     {
         let layout = plan.layout
+        // If the members run as another user, they read the secrets through the files' group.
         let secretMode: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
         var files: [(path: String, text: String, mode: UInt32)] = try settingsTexts().map {
             ($0.path, $0.text, FileStore.mode(of: $0.path) ?? 0o644)

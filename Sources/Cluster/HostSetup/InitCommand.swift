@@ -77,6 +77,7 @@ package enum InitCommand {
             "recovery": .string(recovery.identity.publicKey.base64),
             "master": .string(host.plan.masterURL), "isolates": .bool(isolates),
         ]
+        // Run `step` as the service would; `url` is the store's URL for the members.
         let (url, created) = try await host.run(step(makeAdmin), request, onStoreAt: given)
         (recovery.storeURL, recovery.storeFiles) = (url, try StoreFiles.contents(namedIn: url))
         print("✓ created the store")

@@ -70,7 +70,7 @@ package enum JoinCommand {
         let deadline = start + (invocation.duration("wait") ?? .zero)
         let admission: (response: AdmissionView, master: String)
         do {
-            admission = try await client.requestAdmission(retryingUntil: start)
+            admission = try await client.requestAdmission(retryingUntil: start)  // One round only.
         } catch {
             // After one failed round, wait for a master only if the host is not already set up.
             var planned = host
@@ -146,7 +146,7 @@ package enum JoinCommand {
             onStoreAt: given,
             offeredFiles: host.givenStore == nil ? secrets.storeFiles : nil
         )
-        // A member gets new keys from the store, so its key file can stay as it is.
+        // A member gets new keys from the store; only a new or removed host takes the offered ones.
         let ring = found["removed"] == true ? offered : installed?.ring ?? offered
         print("✓ the master at \(master) and the store are reachable")
         if let scope = response.scope {

@@ -29,7 +29,7 @@ package enum LocalDoctor {
         ownChecks: (Invocation) async throws -> [CheckResult] = { _ in [] },
         read: (Invocation) throws -> MemberSettings
     ) async -> Int32 {
-        // This is `nil` if a child process has printed them.
+        // The findings; `nil` if a child process, run as the member's user, has printed them.
         let items: [Encoded<FindingView>]?
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
@@ -62,6 +62,7 @@ package enum LocalDoctor {
     private static func user(of given: Invocation) -> HostUser? {
         guard let folder = given.text("data") else { return nil }
         let keys = ["cluster-key-file", "tls-authority-key"].compactMap(given.text)
+        // A member counts as set up if it has its data folder, or else every configured key file.
         guard FileStore.exists(folder) || keys.allSatisfy(FileStore.exists) else { return nil }
         return HostUser.ownID == 0 ? HostUser.owner(of: folder) ?? .own : .own
     }

@@ -104,7 +104,6 @@ extension MemberProgram {
         .text("oidc-scopes", "WORDS", "The scopes to request (openid profile email)"),
     ]
 
-    /// The flags of the running daemon.
     package var options: [Option] {
         switch self {
         case .master: MemberOptions.shared + TLSSettings.issuerOptions + Self.masterOptions
@@ -145,7 +144,7 @@ extension MemberProgram {
         }
     }
 
-    /// Reads the settings, and adds the log store that ``HostLayout/logsInStoreFile`` implies.
+    /// Reads the settings; a `logs-in-store` file beside them makes the store the default for logs.
     private func readSettings(at path: String) throws -> SettingsFile {
         let text = try Self.text(at: path)
         let file = try SettingsFile(text, path: path, options: settings)

@@ -172,7 +172,7 @@ package enum RecoveryCommands {
         let given = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
         host.plan.keepsLogsInStore = file.keepsLogsInStore
         try host.runInstaller()
-        // The URL of a copy usually names the same files as the original's, which this host lacks.
+        // A new URL usually names files that this host lacks, so the saved ones are offered too.
         let ownFiles = try host.givenStore.map(StoreFiles.contents) ?? [:]
         let offered = file.storeFiles.merging(ownFiles) { $1 }
         let withoutStoreFiles = modified(file) { $0.storeFiles = [:] }

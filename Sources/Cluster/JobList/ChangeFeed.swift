@@ -138,7 +138,6 @@ package final class ChangeFeed: Sendable {
         FeedCursor(self, since: revision, filter: filter, mode: mode)
     }
 
-    /// How many cursors are waiting right now.
     package var waiting: Int { state.withLock { $0.waiters.count } }
 
     /// Whether the last revision that the replica reported is `revision`.
@@ -155,7 +154,7 @@ package final class ChangeFeed: Sendable {
         handle: (UInt64) -> Bool
     ) async {
         await withCheckedContinuation { continuation in
-            // `number` is the new waiter's id, and `alarm` is set if an earlier timer is needed.
+            // `number` is the waiter's id, or `nil` not to wait; `alarm` is a new, earlier timer.
             let (number, alarm) = state.withLock { state -> (UInt64?, MonotonicInstant?) in
                 // Do not sleep if a change was written since the caller's read.
                 guard state.head == nil || state.head == seen else { return (nil, nil) }

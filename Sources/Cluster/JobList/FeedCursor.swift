@@ -230,6 +230,7 @@ package final class FeedCursor: Sendable {
         guard !state.withLock({ $0.isLagging }) else { return [] }
         let head = await feed.replica.position().revision
         let isSameEpoch = head.epoch == revision.epoch && head.sequence >= revision.sequence
+        // Sequences of different epochs cannot be compared, so all of the head's epoch counts.
         let behind = isSameEpoch ? head.sequence - revision.sequence : head.sequence
         let age = page.records.first?.updatedAt.duration(to: SystemClock.wall)
         let isOld = age.map { $0 > feed.settings.lagAge } ?? false
@@ -319,7 +320,7 @@ extension FeedMode {
     fileprivate func startError(of revision: Revision, _ bounds: HistoryBounds) -> FeedError? {
         let (meta, isKnown) = bounds
         let head = meta.position.revision
-        // Only the log records where an earlier epoch ended.
+        // Once the change log has dropped a revision, it cannot be continued across a restore.
         if !isKnown, revision.isOfOtherEpoch(than: head) { return .reset(head: head) }
         switch self {
         case .every: return isKnown ? nil : .compacted(horizon: meta.horizon.revision, head: head)

@@ -30,14 +30,13 @@ package struct InstallProgress: Equatable, Sendable {
     package private(set) var reached = Position.start
     /// The revision up to which the chunks may lack records of deleted objects.
     package private(set) var tombstoneHorizon = Revision.zero
-    /// The number of rows loaded so far.
     package private(set) var count = 0
 
     package init() {}
 
     package var next: Step {
         guard isListed, let base else { return .chunk(after: lastKey, base: base) }
-        let reached = base.revision < reached.revision ? reached : base
+        let reached = base.revision < reached.revision ? reached : base  // The later of the two.
         return reached.revision >= goal ? .finished(reached) : .changes(after: reached.revision)
     }
 

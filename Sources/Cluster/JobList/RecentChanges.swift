@@ -36,7 +36,6 @@ final class RecentChanges: Sendable {
     /// Whether the replica's file has batches in its log that its table of objects still lacks.
     var hasPending: Bool { state.withLock { $0.hasPending } }
 
-    /// Records that the objects on disk have caught up with the log.
     func markFlushed() { state.withLock { $0.hasPending = false } }
 
     var position: Position { state.withLock { $0.position } }

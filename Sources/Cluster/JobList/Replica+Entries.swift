@@ -13,7 +13,6 @@ package struct ListEntry: Equatable, Sendable {
     package var createdAt: Instant
 }
 
-/// One page of the `entry` table.
 package struct EntryPage: Sendable {
     /// The entries of jobs whose uids are 32 hexadecimal digits, as is usual.
     package var entries: [ListEntry] = []

@@ -79,7 +79,7 @@ extension Replica {
         if have != began, have.revision >= position.revision { return have }
         try ReplicaError.translating { try file.close() }
         do {
-            // SQLite would mistake the old file's WAL for the new file's.
+            // A WAL remains if the file is open elsewhere; SQLite would apply it to the new one.
             guard !FileStore.exists(settings.path + "-wal") else {
                 throw ReplicaError.unavailable(
                     "another program has \(settings.path) open, so it cannot be replaced by a "

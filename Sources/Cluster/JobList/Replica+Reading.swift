@@ -48,7 +48,7 @@ extension Replica {
             let values = start.columns + [kindValue]
             return try await page(where: "\(bounds) AND deleted=0", values, limit: limit).records
         }
-        // A key of another tenant or kind sorts after this range, leaving no rows, or before it.
+        // A key of another tenant or kind is past the range (no rows) or before it (all rows).
         let first = ObjectKey(tenant: tenant, kind: kind, name: "")
         if let key, key.tenant != tenant || key.kind != kind, key > first { return [] }
         let name = key.map { $0 > first ? $0.name : "" } ?? ""
@@ -124,8 +124,8 @@ extension Replica {
             defer { statement.reset() }
             try statement.bind(key.lowerBound + [.integer(max(1, limit))])
             var rows = ByteWriter(capacity: limit * 512)
-            var head = ByteWriter()
-            var (count, lastOffset) = (0, 0)
+            var head = ByteWriter()  // A scratch buffer for encoding each row.
+            var (count, lastOffset) = (0, 0)  // The last row is decoded below for its key.
             while rows.bytes.count < settings.pageBytes, try statement.step() {
                 lastOffset = rows.bytes.count
                 RowCodec.append(statement.row, to: &rows, by: &head)
@@ -184,6 +184,7 @@ extension Replica {
             guard revision >= meta.tombstoneHorizon else {
                 throw ReplicaError.compacted(horizon: meta.tombstoneHorizon)
             }
+            // Find the revision of the page's last row, and then read through all of its rows.
             let ends = try connection.query(
                 """
                 SELECT epoch, sequence FROM object WHERE (epoch, sequence)>(?, ?)

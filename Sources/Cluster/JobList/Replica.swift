@@ -68,7 +68,7 @@ package actor Replica: ReplicatedList {
             FileStore.discard(lockPath)
             throw error
         }
-        ReplicaBuilder.discard(settings.path)
+        ReplicaBuilder.discard(settings.path)  // Removes only an unfinished replacement copy.
         self.settings = settings
         self.file = file
         filesSetAside = damaged.map { [$0] } ?? []
@@ -120,7 +120,7 @@ package actor Replica: ReplicatedList {
         let result = try commit(batches)
         if case .refused(_, let why) = result { throw .refused(why) }
         if quarantineCount > 0 {
-            // The store has resolved the revisions up to here.
+            // The store has supplied the revisions up to here, so their quarantine is over.
             let sql = "DELETE FROM quarantine WHERE (epoch, sequence)<=(?, ?)"
             try changeQuarantine(sql, file.meta.position.revision.columns)
         }
@@ -279,7 +279,6 @@ package actor Replica: ReplicatedList {
 }
 
 extension ReplicaFile {
-    /// The result of applying batches in one transaction.
     enum ApplyResult {
         case all
         case stopped(ApplyOutcome)

@@ -23,7 +23,7 @@ actor ReplicaBuilder: ListInstallation {
     /// The error that left a chunk half written, which cannot be rolled back without a journal.
     private var failure: ReplicaError?
     private var sums = BucketSums()
-    private var live: Int64 = 0
+    private var live: Int64 = 0  // The number of loaded objects that are not deleted.
     /// Reference counts for the jobs' deduplicated scheduling fields.
     private var outlines = OutlineCounts()
 
@@ -78,7 +78,7 @@ actor ReplicaBuilder: ListInstallation {
             where !row.fields.isDeleted {
                 live += 1
                 sums[row.bucket].add(row.digest)
-                guard let uid = row.job else { continue }
+                guard let uid = row.job else { continue }  // Only a job has a row in `entry`.
                 let entry = EntryRow(
                     number: number,
                     uid: uid,

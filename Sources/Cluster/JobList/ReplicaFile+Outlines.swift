@@ -52,7 +52,7 @@ struct EntryRow {
         binder.put(number)
         binder.put(Int64(bitPattern: bits?.high ?? 0))
         binder.put(Int64(bitPattern: bits?.low ?? 0))
-        binder.put(.optional(bits == nil ? uid.text : nil))
+        binder.put(.optional(bits == nil ? uid.text : nil))  // Text only if it has no bit form.
         binder.put(.optional(outline))
         binder.put(Int64(revision.epoch))
         binder.put(Int64(clamping: revision.sequence))
@@ -119,7 +119,7 @@ extension Connection {
 
     /// Rebuilds the entries if release 0.1.0, which usually omitted the tenant, wrote any outlines.
     func addTenantsToOutlines() throws {
-        // The tenant is the last field, and no other field ends in a quotation mark (`x'22'`).
+        // Only an outline with the tenant as its last field ends in `"}`; `x'22'` is the `"`.
         let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"
         guard try integer(sql) == 1 else { return }
         try inTransaction {

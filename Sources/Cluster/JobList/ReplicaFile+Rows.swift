@@ -74,7 +74,7 @@ extension Connection {
 
     /// Returns the row number of `key`, whether it is undeleted, and the digest of the whole row.
     ///
-    /// The query selects `NULL` in place of the body, which the digest does not need.
+    /// Column 7 is `deleted` and 13 is `number`. `NULL` replaces the body, which is not needed.
     func stored(_ key: ObjectKey) throws -> (number: Int64, isLive: Bool, digest: Digest)? {
         let sql = """
             SELECT tenant, kind, name, uid, version, epoch, sequence, deleted, NULL, digest,
@@ -165,6 +165,7 @@ extension Row {
         return Position(revision: revision, digest: digest)
     }
 
+    /// Decodes a row that has the columns of ``RowCodec/columns``; `nil` if it is invalid.
     var record: ObjectRecord? {
         guard let kind = ObjectKind(rawValue: text(1)), let revision = revision(at: 5),
             let digest = Digest(bytes: blob(9))

@@ -98,7 +98,7 @@ final class ReplicaFile {
         let sums = try connection.bucketSums()
         let file = ReplicaFile(connection: connection, meta: meta, sums: sums)
         let end = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
-        // If the log has nothing beyond the objects, both must end at the same position.
+        // If the log has no unapplied batch, it must end where the objects do, or it is damaged.
         guard let end, end.number >= meta.nextLogged else {
             let logEnd = end?.position ?? meta.horizon
             return logEnd == meta.position ? file : nil

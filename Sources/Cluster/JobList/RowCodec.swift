@@ -50,7 +50,7 @@ enum RowCodec {
     static func append(_ row: borrowing Row, to rows: inout ByteWriter, by head: inout ByteWriter) {
         self.head(of: row, into: &head)
         rows.put(head.bytes)
-        rows.put(column: 8, of: row)
+        rows.put(column: 8, of: row)  // The body.
     }
 
     /// Replaces `head` with the head of `row`; the numbers are positions in ``columns``, from 0.
@@ -61,7 +61,7 @@ enum RowCodec {
             head.put(UInt64(bitPattern: row.integer(column)))
         }
         head.put(row.integer(7) != 0)
-        row.append(9, to: &head.bytes)
+        row.append(9, to: &head.bytes)  // The digest is always 16 bytes, so it has no length.
         head.put(UInt64(bitPattern: row.integer(10)))
         head.put(UInt64(bitPattern: row.integer(11)))
         head.put(column: 12, of: row)

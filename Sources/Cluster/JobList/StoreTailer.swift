@@ -53,7 +53,6 @@ package actor StoreTailer {
     private let list: any ReplicatedList
     private let settings: TailerSettings
     private let log: DaemonLog?
-    /// The replica write error that was last logged.
     private var loggedError: ReplicaError?
     /// Set once a snapshot was tried since the replica was last current; later attempts then use
     /// changes, which need less space.
@@ -95,7 +94,7 @@ package actor StoreTailer {
         if case .current = report { hasTriedSnapshot = false }
         for other in others { other.resume(returning: .done(report)) }
         let next = exchange(&waiting, with: [])
-        isCatchingUp = !next.isEmpty
+        isCatchingUp = !next.isEmpty  // The first waiter leads the next pull, for all of them.
         next.first?.resume(returning: .pull(for: Array(next.dropFirst())))
         return report
     }
@@ -144,7 +143,7 @@ package actor StoreTailer {
                 switch plan.next {
                 case .changes(let revision):
                     guard let batches = try await changes(after: revision) else {
-                        plan.recordPage(nil)
+                        plan.recordPage(nil)  // They were compacted, so a snapshot is next.
                         continue
                     }
                     plan.recordPage((batches, try await list.apply(batches)))

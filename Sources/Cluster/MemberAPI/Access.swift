@@ -37,7 +37,6 @@ package enum Access: Equatable, Sendable {
         }
     }
 
-    /// The label of this access level in the API description.
     var label: String {
         switch self {
         case .open: "anybody"
@@ -114,6 +113,7 @@ package struct Principal: Equatable, Sendable {
             throw Problem.roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
         case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
             throw Problem.roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
+        // The role suffices, but a caller that is limited to one app may not use it.
         case .clusterRole:
             if let app = filter(in: tenant).app { throw Problems.apps.tokenForApp(app) }
         case .cluster where !isMember:

@@ -62,7 +62,7 @@ package struct Route: Sendable {
     ///
     /// Unknown input is rejected, so that a client cannot assume that it took effect.
     func document(of request: HTTPRequest) throws -> Value? {
-        guard access.isStrict else { return nil }
+        guard access.isStrict else { return nil }  // Open and cluster routes accept any input.
         try checkParameters(of: request)
         guard method != "GET" else { return nil }
         try checkConditions(of: request)
@@ -110,6 +110,7 @@ package struct Route: Sendable {
             return Problems.requests.noDryRun(method, pattern, name)
         }
         let names = (parameters.map(\.name).filter { $0 != "tenant" } + ["tenant"]).sorted()
+        // A parameter named like a job's field shares that field's synonyms for the suggestion.
         let known = KnownNames(names, like: JobSpec.format.shape.allFields)
         return Problems.requests.noSuchParameter(
             name.queryExcerpt,

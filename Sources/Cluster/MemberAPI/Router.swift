@@ -63,7 +63,7 @@ package struct Router: Sendable {
 
     package func respond(_ request: HTTPRequest) async -> HTTPResponse {
         var request = request
-        // Each proxy appends its client; earlier entries may be forged.
+        // Each proxy appends its client, so follow the entries back only through trusted proxies.
         var hops = request.headers.filter { $0.name == "x-forwarded-for" }.flatMap {
             $0.value.split { $0 == "," || $0 == " " }
         }
@@ -89,7 +89,7 @@ package struct Router: Sendable {
         _ open: OpenResponse
     ) async throws -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
-        var others: Set<String> = []
+        var others: Set<String> = []  // The other methods that this path allows.
         let path = PathPattern(request.path)
         for index in patterns.indices {
             guard let captures = patterns[index].match(path) else { continue }

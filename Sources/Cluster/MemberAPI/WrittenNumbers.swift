@@ -9,7 +9,7 @@ package import Vocabulary
 extension Call {
     /// The body of a request that contains specs.
     ///
-    /// JSON parses `-0` as the number 0. In a spec's string fields, it is kept as written.
+    /// JSON parses `-0` as 0. A body that may have one is parsed again, so string fields keep it.
     package func manifest() throws -> Value {
         let document = try document()
         guard WrittenNumbers.hasZero(document) else { return document }
@@ -46,7 +46,6 @@ enum WrittenNumbers {
         ifValid { try JSON.parse(body, texts: .ofManifests) }
     }
 
-    /// Whether the integer 0 occurs anywhere in `value`.
     static func hasZero(_ value: Value) -> Bool {
         switch value {
         case .integer(let number): number == 0
@@ -90,6 +89,7 @@ enum WrittenNumbers {
                 said == parsed
                     ? spelling : said.replacing(valuePrefix + parsed, with: valuePrefix + spelling)
             }
+            // The problem's own text may end with this error, and then needs the same spelling.
             if reason.text.hasSuffix(fieldError.detail) { reason = reason.mappingTexts(asWritten) }
             return Problem.FieldDetail(
                 pointer: fieldError.pointer,

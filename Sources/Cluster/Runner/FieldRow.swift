@@ -23,7 +23,6 @@ struct FieldRow<Column: RowColumn> {
         set { cells[column.rawValue] = newValue ?? .null }
     }
 
-    /// The text in `column`, or empty.
     func text(_ column: Column) -> String { self[column]?.string ?? "" }
 
     var object: Value {
@@ -66,7 +65,7 @@ extension FieldRow {
             bytes += opening
             for (index, name) in zip(positions, names) {
                 if case .null = row.cells[index] { continue }
-                if bytes.count > 1 { bytes.append(UInt8(ascii: ",")) }
+                if bytes.count > 1 { bytes.append(UInt8(ascii: ",")) }  // Not after the `{`.
                 bytes += name
                 bytes += JSON.bytes(row.cells[index])
             }
@@ -106,7 +105,7 @@ extension FieldRow {
 }
 
 extension Value {
-    /// Unlike `==`, this tells apart strings that differ only in Unicode normalization.
+    /// Unlike `==`, this compares strings by their bytes, and is false for lists and mappings.
     fileprivate func isSameScalar(as other: Value) -> Bool {
         switch (self, other) {
         case (.null, .null): true

@@ -60,7 +60,7 @@ package struct OrderBatch: Equatable, Sendable {
         for group in groups {
             for order in group {
                 var row = order.row
-                row[.definition] = .of(definitions.count)
+                row[.definition] = .of(definitions.count)  // The index of the one appended below.
                 rows.append(row)
             }
             let first = group[group.startIndex]
@@ -107,7 +107,7 @@ extension RunOrder {
         guard grant.digest == other.grant.digest, name == other.name, node == other.node,
             session == other.session, secrets == other.secrets
         else { return false }
-        // An order loses its stored body when the node adapts its spec for the run.
+        // Compare the stored bodies, or the fields if the node has adapted this order's spec.
         return body.bytes.map { $0 == other.body.bytes } ?? (shared == other.shared)
     }
 }

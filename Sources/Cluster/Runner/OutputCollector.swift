@@ -23,7 +23,6 @@ package struct OutputCollector: Sendable {
     private var isLineOpen = false
     private var pending = OutputBacklog(limit: pendingLimit)
 
-    /// - Parameter mask: The secrets to hide in the log.
     package init(mask: SecretMask = .none) {
         self.mask = mask.isEmpty ? nil : mask
     }

@@ -47,6 +47,7 @@ extension RunOrder {
 
     var value: Value { row.object.with(sharedValue.object ?? [:]) }
 
+    /// The job's spec as JSON, which is encoded only if no stored or cached text is at hand.
     var specText: String {
         body.bytes.map { String(decoding: $0, as: UTF8.self) }
             ?? shared.text ?? SpecCache.shared.text(of: shared, grant.digest)
@@ -87,7 +88,6 @@ extension RunOrder {
         self.init(FieldRow(value), sharing: shared)
     }
 
-    /// Decodes an order from its ``row``.
     init?(_ members: FieldRow<Column>, sharing shared: SharedFields) {
         guard let run = members[.run]?.string, let key = RunKey(members),
             let cause = Cause(word: members.text(.cause), detail: members.text(.detail)),
@@ -146,7 +146,7 @@ extension RunReport {
         if isSilent { members[.silent] = true }
         if hasNoPod { members[.noPod] = true }
         switch retry {
-        case .never: members[.retry] = -1
+        case .never: members[.retry] = -1  // A negative delay means no retry.
         case .after(let delay): members[.retry] = .integer(delay.milliseconds)
         case .notBefore(let delay): members[.retryAfter] = .integer(delay.milliseconds)
         case nil: break
@@ -179,7 +179,7 @@ extension RunReport {
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
         else { return nil }
         let unconfirmed = members[.doubt]?.string.map {
-            UnconfirmedEnd(rawValue: $0) ?? .nodeSilent
+            UnconfirmedEnd(rawValue: $0) ?? .nodeSilent  // An unknown kind is still unconfirmed.
         }
         let ending = members[.coded].flatMap(Reason.init(decoding:)).map {
             RunEnding($0, unconfirmedEnd: unconfirmed)

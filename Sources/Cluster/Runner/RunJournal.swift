@@ -31,7 +31,6 @@ package final class RunJournal {
         ///
         /// Releases before 0.3.0 did not record this, so it defaults to true.
         var isSuccessBarred = true
-        /// The run's outcome, if it was recorded.
         var report: RunReport?
     }
 
@@ -73,6 +72,7 @@ package final class RunJournal {
         }
 
         private static let orderName = Array(#""\#(Key.order.rawValue)":"#.utf8)
+        /// A worker's run starts with `barred: false`; see `Entry.isSuccessBarred`.
         private static let workerPrefix = opening([
             .boot: .string(RunJournal.bootID), .barred: false,
         ])
@@ -159,7 +159,6 @@ package final class RunJournal {
         prepared.removeValue(forKey: order.grant.run) ?? Intent(order)
     }
 
-    /// Records that `run` has started as the process `leader`.
     func record(_ run: RunID, leader: ProcessEntry) throws(SystemError) {
         let start = Value.integer(Int64(clamping: leader.startTime))
         try record([.pid: .of(Int(leader.processID)), .start: start], of: run)
@@ -238,7 +237,6 @@ package final class RunJournal {
         return line
     }
 
-    /// The run id at the start of a journal line.
     private static func run(of line: ArraySlice<UInt8>) -> RunID? {
         line.firstIndex(of: UInt8(ascii: " ")).map {
             RunID(String(decoding: line[..<$0], as: UTF8.self))

@@ -16,7 +16,6 @@ final class RunLog {
     /// The next call to the sink, which is the log store.
     enum Work {
         case open
-        /// Find out where the log ends.
         case findEnd
         case append(LogBatch, at: Int64)
         case saveFacts(RunFacts)
@@ -172,7 +171,6 @@ final class RunLog {
         return (passed, dropped)
     }
 
-    /// Marks the end of the output.
     func finish(at now: MonotonicInstant, _ wall: Instant) {
         collector.endLines(at: wall)
         isEnding = true
@@ -281,7 +279,7 @@ extension RunLog {
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
         case .unavailable, .tooManyConnections, .misconfigured: break
         }
-        // The next write of the facts supersedes this one.
+        // Facts are not resent as they were; the next write takes the current ones.
         if case .saveFacts = work { hasNewFacts = true }
         if let giveUpAt, now >= giveUpAt {
             isAbandoned = true

@@ -41,7 +41,7 @@ final class RunLogWriter {
 
     func beginLog(of order: RunOrder) {
         let output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
-        output.isHeldBack = order.grant.cause.timer != nil
+        output.isHeldBack = order.grant.cause.timer != nil  // A timer's log waits for output.
         output.canStoreWhole = startsInBurst()
         logs[order.grant.run] = output
     }
@@ -113,7 +113,7 @@ final class RunLogWriter {
         isFlushArmed = false
         let (now, half) = (SystemClock.monotonic, Self.flushDelay / 2)
         for run in logs.keys where logs[run]?.isWaiting == true {
-            // The timer is shared, so it may fire just after a short run has begun.
+            // The shared timer may fire just after a run began; wait, in case it ends at once.
             if logs[run]?.canStoreWhole == true,
                 let began = withManager({ $0.runs[run]?.beganAt }), now < began + half
             {

@@ -43,7 +43,7 @@ extension RunMachine {
 
     /// Whether the task's own ending counts, although Rota has tried to stop it because of `stop`.
     private func hasEndedByItself(despite stop: Stop) -> Bool {
-        let isLoss = state(for: stop) == .lost
+        let isLoss = state(for: stop) == .lost  // This stop is neither a timeout nor a kill.
         switch ending {
         case .reported(.returned, _): return isLoss
         // A failure that the cancellation may have caused arrives as `cancelled`.
@@ -88,6 +88,7 @@ extension RunMachine {
         }
     }
 
+    /// The first that applies of: a stop, a skip status, a match in the output, and the ending.
     private var verdict: (RunState, Reason?) {
         if let stop, !hasEndedByItself(despite: stop) {
             if case .timeout = stop, let fallback = rules.approvalFallback {

@@ -192,7 +192,7 @@ package struct RunMachine: Equatable, Sendable {
     private mutating func ended(_ ending: Ending, at now: MonotonicInstant) -> [Action] {
         guard self.ending == nil, phase != .idle else { return [] }
         self.ending = ending
-        if rules.isRemote || rules.outlivesNode { return finish() }
+        if rules.isRemote || rules.outlivesNode { return finish() }  // It has no local processes.
         if case .closing = phase { return [.checkTree] + poll(at: now) }
         let until = lingeringEnd(from: now)
         phase = .closing(.lingering, until: until)
@@ -206,6 +206,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     private mutating func shutDown(grace: Duration, at now: MonotonicInstant) -> [Action] {
+        // `grace` is how long the task may go on; only then comes TERM, with `rules.grace`.
         guard grace > .zero, phase != .idle else {
             return end(.shutdown, grace: rules.grace, at: now)
         }

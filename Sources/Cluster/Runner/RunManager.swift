@@ -75,7 +75,6 @@ package actor RunManager: EventLoopActor {
     var sendToNode: @Sendable (RunnerEvent) -> Void = { _ in }
     var reportSlowCalls: @Sendable ([RunID]) -> Void = { _ in }
     private var alarm: MonotonicInstant?
-    /// The orders that are queued to start.
     private(set) var waiting: ArraySlice<RunOrder> = []
     var starts = StartsInProgress()
     var fitness: HostFitness
@@ -344,7 +343,7 @@ package actor RunManager: EventLoopActor {
             report.results = results.travelling
             report.dropped = results.dropped
         }
-        // Results that are not passed on matter only if a job follows, which the store decides.
+        // A result beyond the `total` size gets no note, as it matters only if another job follows.
         for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
             logWriter.addNote("the result \(name) \(loss.reason.text)", in: run)
         }

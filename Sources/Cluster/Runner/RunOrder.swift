@@ -103,7 +103,7 @@ package struct RunReport: Equatable, Sendable {
         self.ending = ending
     }
 
-    /// Why it ended as it did, in words; empty for a success.
+    /// Why the run ended as it did, in words; empty for a success.
     package var reason: String { ending.text }
 
     package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ ending: RunEnding) {

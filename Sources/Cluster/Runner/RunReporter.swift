@@ -44,7 +44,7 @@ final class RunReporter {
         }
     }
 
-    /// Keeps a report until the store has it.
+    /// Keeps a report in memory until the store has it, without journaling or sending it.
     @discardableResult
     func keep(_ runReport: RunReport, of order: RunOrder) -> ReportedRun {
         let run = ReportedRun(runReport, of: order)

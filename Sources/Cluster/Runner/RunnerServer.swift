@@ -295,11 +295,11 @@ package actor RunnerServer: EventLoopActor {
         }
     }
 
-    /// Keeps the node from appearing dead, even if this process dies too, while that would do harm.
+    /// Sets the time until which the node counts as alive, even if this process dies too.
     ///
-    /// That is until workers would have cancelled their handlers for lack of a response. While an
-    /// outcome is unrecorded, it is until the session expires, so that a restarted node can report
-    /// the outcome before anything acts on a loss.
+    /// It is when workers would have cancelled their handlers for lack of a response. While an
+    /// outcome is unrecorded, it is at least the session's expiry, so that a restarted node can
+    /// report the outcome before anything acts on a loss.
     private func updateHold(mayShorten: Bool = false) {
         guard let hold, let manager else { return }
         let end = manager.assumeIsolated { manager in
@@ -309,7 +309,7 @@ package actor RunnerServer: EventLoopActor {
         }
         guard end != heldUntil else { return }
         if let heldUntil, end.isNil(orAtMost: heldUntil), !mayShorten {
-            // Shortening it at once would cost two writes for every run.
+            // An earlier end is written only after a delay, to avoid two writes for every run.
             guard !isHoldCheckArmed else { return }
             isHoldCheckArmed = true
             return schedule(after: .milliseconds(100)) {

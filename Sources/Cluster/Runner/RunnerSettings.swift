@@ -119,7 +119,7 @@ package struct RunnerHost: Equatable, Sendable {
         return words + proxyArguments
     }
 
-    /// What a node writes into ``RunnerFile/host``.
+    /// What a node writes into ``RunnerFile/host``: the arguments, each followed by a NUL byte.
     package var fileBytes: [UInt8] { arguments.flatMap { Array($0.utf8) + [0] } }
 
     /// Reads the current rule from its file.

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Calendars by name, and the plans that refer to each name, even if that calendar is missing.
 struct CalendarTable: Sendable {
     private var entries: [ObjectKey: CalendarEntry] = [:]
-    private var users: [ObjectKey: Set<JobPlan.Index>] = [:]
+    private var users: [ObjectKey: Set<JobPlan.Index>] = [:]  // The inverse of `uses`.
     private var uses: [JobPlan.Index: [ObjectKey]] = [:]
 
     subscript(name: String, in tenant: String) -> CalendarEntry? {
@@ -40,7 +40,6 @@ struct CalendarTable: Sendable {
         (users[name] ?? []).sorted()
     }
 
-    /// Records which calendars `plan` now uses.
     mutating func record(_ plan: JobPlan.Index, uses use: CalendarUse?, in tenant: String) {
         for name in uses.removeValue(forKey: plan) ?? [] {
             users[name]?.remove(plan)
@@ -135,7 +134,7 @@ extension PlanLibrary {
             }
             append(schedule, through: piece.through)  // It is `nil` before a calendar exists.
         }
-        // The last change of a calendar within the period ends an era, as an edit of the job does.
+        // A calendar's last change ends an era (a past period with a replaced schedule) too.
         guard let cut = pieces.dropLast().last?.through else { return }
         plan.lastEraEnd = max(plan.lastEraEnd ?? cut, cut)
     }

@@ -109,7 +109,7 @@ struct FireQueue: Sendable {
     /// Sets an alarm at an arbitrary time for `slot`, which must not be queued.
     mutating func alarm(_ slot: JobSlot, at instant: Instant, _ jobs: inout JobTable) {
         let time = instant.unixMilliseconds
-        jobs[record: slot].links = UInt64(bitPattern: time)
+        jobs[record: slot].links = UInt64(bitPattern: time)  // Outside a list, this holds the time.
         jobs[record: slot].location = .alarm
         if alarms.isMostlyStale(live: alarmCount) { alarms = BinaryHeap(currentAlarms(jobs)) }
         alarms.insert(Fire(at: time, slot: UInt32(slot)))
@@ -122,7 +122,7 @@ struct FireQueue: Sendable {
         switch record.location {
         case .unfiled: return
         case .bucket: unlink(record, &jobs)
-        case .alarm: alarmCount -= 1
+        case .alarm: alarmCount -= 1  // The heap entry stays, and is discarded as stale.
         case .opened: break
         }
         jobs[record: slot].location = .unfiled

@@ -90,7 +90,6 @@ struct PlanLibrary: Sendable {
     private var shared: [JobPlan.HashedOutline: JobPlan.Index] = [:]
     private var vacant: [JobPlan.Index] = []
 
-    /// The number of plans that have timers.
     private(set) var timerCount = 0
 
     /// The number of plans of each tenant that has jobs, and of each handler in workers.
@@ -171,7 +170,7 @@ struct PlanLibrary: Sendable {
         countByHandler[need] = ofHandler > 0 ? ofHandler : nil
     }
 
-    /// Whether several jobs run in the handler of this plan.
+    /// Whether several jobs use this plan, or another plan uses the same worker handler.
     func sharesHandler(_ index: JobPlan.Index) -> Bool {
         plans[index].users > 1 || plans[index].worker.map { countByHandler[$0] != 1 } == true
     }

@@ -45,13 +45,12 @@ struct JobState: Equatable, Sendable {
     var knowsCursor = false
     /// Whether ``position`` was moved past the cursor, based on reports from other nodes.
     ///
-    /// A claim starts from a cursor that was just read or moved. A cursor behind the position is
-    /// never needed, so only this flag is kept.
+    /// The cursor itself is not stored then, because a claim starts only from a cursor that was
+    /// just read or moved.
     var isAhead = false
     /// Whether this node's turn has come for what is due.
     var hasTurn = false
 
-    /// Records that both the cursor and the position are at `time`.
     mutating func setCursor(at time: Instant) {
         position = time
         isAhead = false

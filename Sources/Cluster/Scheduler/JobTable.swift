@@ -19,7 +19,7 @@ struct JobTable: Sendable {
     private var table = UIDTable()
     private(set) var uids = IrregularUIDs()
     private var overflow: [JobSlot: Overflow] = [:]
-    /// The base revisions; a record stores the index of a base and an offset from it.
+    /// Revisions whose low 32 sequence bits are 0; a record stores an index here, and those bits.
     private var revisionBases: [Revision] = []
     /// The head of the list of free slots, which is chained through the records' `links`.
     private var vacant = noSlot
@@ -87,7 +87,7 @@ struct JobTable: Sendable {
 
     // MARK: Inserting and removing
 
-    /// Makes room for about `count` more jobs.
+    /// Makes room for about `more` additional jobs.
     mutating func reserve(_ more: Int) {
         let pages = pages
         table.reserve(count + more) { Self.hash(of: $0, in: pages) }
@@ -221,6 +221,7 @@ struct JobTable: Sendable {
 
     /// The size in bytes, including reserved capacity but excluding schedules and plans.
     var footprint: Int {
+        // Estimates: 32 bytes per array header, 128 per string entry, 8 per pointer or key.
         let page = Self.pageSize * MemoryLayout<JobRecord>.stride + 32
         let texts = unreadable.count * 128 + uids.count * 128
         return pages.count * page + pages.capacity * 8 + table.footprint

@@ -56,7 +56,7 @@ struct ClaimRequest: Sendable {
     ///
     /// The duration of such a request does not measure the store's latency.
     var mayHaveCommitted = false
-    /// The tenant whose lane carries the request, if any.
+    /// The tenant whose lane (its own queue for slow claims) carries the request, if any.
     var lane: String?
 
     var isInLane: Bool { lane != nil }

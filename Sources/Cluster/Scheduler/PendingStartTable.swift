@@ -86,7 +86,6 @@ struct PendingStartTable: Sendable {
         entries[id]?.isListedSinceClaim = false
     }
 
-    /// Returns the next pending start that is due.
     mutating func popDue(at now: Instant) -> Entry? {
         while let alarm = alarms.first, alarm.at <= now {
             _ = alarms.popFirst()

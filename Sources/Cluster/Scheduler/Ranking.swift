@@ -158,7 +158,7 @@ struct Ranking: Sendable {
         _ context: RouteContext
     ) -> Int? {
         refreshIfStale(group)
-        guard caches[group]?.ranks.isEmpty == false else { return nil }
+        guard caches[group]?.ranks.isEmpty == false else { return nil }  // This node is ineligible.
         if case .sticky = context.route, let last = context.last {
             return last == me ? 0 : order(group, shard, context).firstIndex(of: me)
         }

@@ -83,7 +83,7 @@ struct ScheduleLibrary: Sendable {
     private var caches: [Cache?] = []
     /// Calendar rules, shared between schedules because they are large and few.
     private var ruleCaches: [RuleKey: (rule: CalendarRule, referenceCount: Int)] = [:]
-    private var vacant: [Index] = []
+    private var vacant: [Index] = []  // The freed positions in `caches`, for reuse.
 
     init(zones: ZoneCatalog) {
         self.zones = zones
@@ -101,7 +101,7 @@ struct ScheduleLibrary: Sendable {
         }
     }
 
-    /// How many schedules are compiled, or will be when they are asked for.
+    /// The number of compiled schedules; an entry that has none yet counts as one.
     var count: Int {
         caches.reduce(0) { $0 + ($1.map { max(1, $0.compiled.count) } ?? 0) }
     }

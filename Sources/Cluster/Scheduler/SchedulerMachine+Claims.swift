@@ -30,6 +30,7 @@ extension SchedulerMachine {
             let item = ready.popFirst()
         {
             if quotaWaits.hold(item) { continue }
+            // A lane is a tenant's queue for slow claims, and gets only a share of the slots.
             let isForLane = isForLane(item)
             let capacity = batch.capacity
             if isForLane, capacity > 0,
@@ -125,6 +126,7 @@ extension SchedulerMachine {
             subject: .scheduledTimes(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
             calendars: jobPlan.calendars
         )
+        // Skips other than for a pause depend on this node's clock, so the store is told its time.
         if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
         if case .all(let limit) = jobPlan.misfires.policy, plan.catchUpRuns > 0 {
             claim.catchUp = CatchUpLimit(limit, continuesThrough: isComplete ? nil : clock)
@@ -139,7 +141,7 @@ extension SchedulerMachine {
         jobs.plan(of: slot).flatMap { plans[$0].worker }
     }
 
-    /// How many more runs of the job `batch` may have, and the used-up share if that allows none.
+    /// How many more runs of the job fit in `batch`, and the share of slots that is full, if any.
     private func capacity(
         in batch: ClaimBatch,
         for worker: WorkerRequirement?,
@@ -530,7 +532,6 @@ extension SchedulerMachine {
     }
 }
 
-/// A claim request that is being built.
 private struct ClaimBatch {
     /// The run slots that were free at the start.
     let slots: Int

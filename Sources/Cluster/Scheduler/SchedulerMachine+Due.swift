@@ -12,7 +12,7 @@ struct ReadyItem: Comparable, Sendable {
         case pendingStart(PendingStartID)
     }
 
-    /// A sort key for a uid, which stores a string only if the uid is not 32 hexadecimal digits.
+    /// A sort key for a uid; one that is not 32 hexadecimal digits is kept as text, and sorts last.
     struct Order: Comparable, Sendable {
         private let key: JobKey
         private let text: String
@@ -128,7 +128,7 @@ extension SchedulerMachine {
             case .turn: takeTurn(slot, at: now)
             case .reading: readTimedOut(slot)
             case .held, .aside:
-                jobs[slot].knowsCursor = false
+                jobs[slot].knowsCursor = false  // After a refused claim, read the cursor again.
                 waitUntilDue(slot, at: now)
             case .dormant: waitUntilDue(slot, at: now)
             case .wantsRead, .ready, .claiming: break
@@ -209,7 +209,7 @@ extension SchedulerMachine {
         return timeline(of: slot)?.newest(after: due - .milliseconds(1), through: late) != nil
     }
 
-    /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
+    /// After a membership change, re-evaluates the jobs whose turn is over five staggers away.
     mutating func reviewLongWaits(at now: Moment) {
         for pending in turns where jobs.holds(pending.slot, pending.key, in: .turn) {
             let soon = now.wall + stagger * 5

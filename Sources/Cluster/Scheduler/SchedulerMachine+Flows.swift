@@ -42,6 +42,7 @@ extension SchedulerMachine {
             }
             if delay > .zero { context.jitter[time] = delay }
         }
+        // Record when the first job of each upstream chain was last due, ignoring jitter.
         for first in Set(links.chainRoots.values) {
             let timeline = Timeline(periods: periods(of: first), lastEraEnd: nil)
             for time in scheduledTimes {
@@ -77,7 +78,7 @@ extension SchedulerMachine {
         let first = spec.isFollower ? grant.firstJob : nil
         let schedule = periods(of: first ?? grant.key.job).first { time <= $0.through }?
             .schedule
-        // A manual start is not at a scheduled time, so it has no jitter to remove.
+        // Remove jitter only if `time` is on the schedule, unlike that of a timer or manual start.
         if grant.cause.timer == nil, let delay = schedule?.delay(at: time), delay > .zero,
             schedule?.next(after: time - .milliseconds(1)) == time
         {

@@ -106,7 +106,6 @@ package struct VirtualShardProgressReport: Hashable, Sendable {
     }
 }
 
-/// An input to the scheduler.
 package enum SchedulerEvent: Equatable, Sendable {
     /// Jobs that are new or changed; an older revision than the known one is ignored.
     case put([JobEntry])
@@ -146,7 +145,7 @@ package enum SchedulerEvent: Equatable, Sendable {
     case setAside(RequestID, [UID])
     /// Another node reports that all due runs of these job groups are claimed or skipped.
     case settled([VirtualShardProgressReport])
-    /// A node has no slot for the runs that these notes cover, so the next may claim at once.
+    /// A node has no slot for the runs in these reports, so the next node may claim at once.
     case passed([VirtualShardProgressReport], by: NodeName)
     /// The nodes on which jobs last ran, as reported by peers or the store.
     case ran([LastNode])
@@ -162,7 +161,7 @@ package enum SchedulerAction: Equatable, Sendable {
     case readCursors([UID])
     /// Notify the other nodes that all due runs of these job groups are claimed or skipped.
     case settle([VirtualShardProgressReport])
-    /// Notify the other nodes that this node has no slot for the runs that these notes cover.
+    /// Notify the other nodes that this node has no slot for the runs in these reports.
     case pass([VirtualShardProgressReport])
     /// Notify the other nodes where jobs with a sticky route have started.
     case ran([LastNode])

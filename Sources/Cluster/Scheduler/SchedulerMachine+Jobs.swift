@@ -22,7 +22,7 @@ extension SchedulerMachine {
             guard entry.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan else {
                 return plans.release(plan, &ranking)
             }
-            if !isFullLoad { lanes.jobs.remove(slot) }
+            if !isFullLoad { lanes.jobs.remove(slot) }  // Its claims may no longer be slow.
             return redefine(slot, plan, entry.revision, at: now)
         }
         guard let plan = plans.acquire(outline, &ranking),
@@ -81,7 +81,7 @@ extension SchedulerMachine {
     private mutating func recordScheduleError(of slot: JobSlot) {
         let planError = jobs.plan(of: slot).flatMap { plans.compileError(of: $0) }
         if planError != nil || !jobs.unreadable.isEmpty {
-            jobs.unreadable[jobs.uid(of: slot)] = planError
+            jobs.unreadable[jobs.uid(of: slot)] = planError  // `nil` clears an earlier error.
         }
     }
 
@@ -145,7 +145,7 @@ extension SchedulerMachine {
         measureStagger()
         guard hasChanged else { return }
         reviewLongWaits(at: now)
-        auditSlot = 0
+        auditSlot = 0  // The check rereads cursors, beginning with the first slot.
         auditAt = now.monotonic + retryDelay
     }
 
@@ -186,7 +186,7 @@ extension SchedulerMachine {
     /// Queues a job that predates this process to read its cursor: how far its runs are decided.
     mutating func awaitCursorRead(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
-        jobs[slot].position = now.wall
+        jobs[slot].position = now.wall  // This is a placeholder until the cursor is read.
         enter(slot, .unread)
         enqueueNext(slot)
         unreadSlot = min(unreadSlot ?? slot, slot)
@@ -337,11 +337,11 @@ extension SchedulerMachine {
         let lastNode = LastNode(job: grant.key.job, node: ranking.me, fence: grant.fence)
         recordLastNode(lastNode)
         if jobs.slot(of: lastNode.job).flatMap({ lastNodes[$0] }) == lastNode {
-            newLastNodes.append(lastNode)
+            newLastNodes.append(lastNode)  // It was recorded, so the route is sticky.
         }
     }
 
-    /// Four staggers, in which all nodes have had their turn at a job outside the lanes.
+    /// The time in which all nodes get their turn at a job, unless its claims are slow (`Lanes`).
     var retryDelay: Duration { stagger * 4 }
 
     /// Adjusts the delay between successive nodes' claims to the measured latency and clock skew.

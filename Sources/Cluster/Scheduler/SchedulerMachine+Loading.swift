@@ -69,7 +69,7 @@ extension SchedulerMachine {
     mutating func load(_ page: JobPage, at now: Moment) {
         if page.isFirst { beginLoading(of: page.total) }
         for outline in page.outlines {
-            let plan = plans.acquire(outline, &ranking)
+            let plan = plans.acquire(outline, &ranking)  // This takes the first reference.
             if let plan { plans.retain(plan, by: Loading.reservedReferences - 1) }
             loading.entries.append(plan.map { Loading.Entry(plan: UInt32($0)) })
         }
@@ -261,7 +261,6 @@ extension SchedulerMachine {
         loadSlowly(row, plan, at: now)
     }
 
-    /// Inserts an ordinary new job on the fast path.
     private mutating func insertNew(
         _ row: JobPage.Row,
         _ fresh: JobRecord,

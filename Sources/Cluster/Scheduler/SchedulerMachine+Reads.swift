@@ -19,7 +19,7 @@ extension SchedulerMachine {
         guard !pendingReads.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
         else { return [] }
         var uids: [UID] = []
-        var taken = 0
+        var taken = 0  // The requests consumed, including those that are obsolete.
         for pending in pendingReads {
             guard readingCount < settings.readLimit else { break }
             taken += 1

@@ -66,7 +66,7 @@ package struct SchedulerMachine: Sendable {
     var ready = FairQueue()
     /// Items that wait for a free slot.
     var slotWaits = FairQueue()
-    var shareWaits = ShareWaits()
+    var shareWaits = ShareWaits()  // Items whose job or tenant has used its share of the slots.
     /// The slots that open runs take; the caller keeps this up to date.
     package var heldSlots = HeldSlots()
     /// The slots that the caller's claims of timers may need.
@@ -77,7 +77,7 @@ package struct SchedulerMachine: Sendable {
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
     var workerWaits = WorkerWaits()
-    var lanes = Lanes()
+    var lanes = Lanes()  // Per-tenant queues for the claims that take the store longer.
     var budget: CatchUpBudget
     var latency = ClaimLatency()
     /// The delay between successive nodes' attempts: the setting, raised by measurements.
@@ -161,7 +161,7 @@ package struct SchedulerMachine: Sendable {
         case .deadlineReached: break
         }
         findDue(at: now)
-        audit(at: now)
+        audit(at: now)  // Continues to reread cursors after a membership change.
         retryShareWaits()
         retrySlotWaits(at: now)
         retryLaneWaits(at: now)
@@ -202,7 +202,6 @@ package struct SchedulerMachine: Sendable {
     }
 }
 
-/// A summary of a scheduler's current workload.
 package struct SchedulerStatus: Equatable, Sendable {
     package let jobs: Int
     /// Distinct compiled schedules.

@@ -115,7 +115,7 @@ struct UIDTable: Sendable {
             hole = hole + 1 == size ? 0 : hole + 1
         }
         counts[segment] -= 1
-        // Move entries that were displaced past the hole back into it.
+        // Move each following entry into the hole, unless that would put it before its home index.
         var index = hole
         while true {
             index = index + 1 == size ? 0 : index + 1
@@ -160,7 +160,7 @@ struct UIDTable: Sendable {
 
     /// The first index to probe: the hash's middle bits, scaled evenly to `size`.
     private static func home(of hash: UInt64, in size: Int) -> Int {
-        let bits = hash >> 8 & 0xFFFF_FFFF
+        let bits = hash >> 8 & 0xFFFF_FFFF  // Bits 8 to 39; `tag` and `segment` use others.
         return Int((bits * UInt64(size)) >> 32)
     }
 }

@@ -92,7 +92,7 @@ struct VerdictPlan: Equatable, Sendable {
         to = cursor
         catchUpRuns = limits.runsBefore
         defer {
-            // Omit the count rather than derive it from a schedule that may not have applied.
+            // Where old schedules were discarded, a count may be wrong; 0 means not counted.
             let uncertainThrough = timeline.uncertainThrough ?? .startOfTime
             for index in skips.indices where skips[index].from < uncertainThrough {
                 skips[index].count = 0
@@ -127,6 +127,7 @@ struct VerdictPlan: Equatable, Sendable {
             }
             to = due.time
         }
+        // Move the cursor past the last schedule change, since old schedules are discarded.
         if let lastEraEnd = timeline.lastEraEnd, lastEraEnd <= now { to = max(to, lastEraEnd) }
     }
 

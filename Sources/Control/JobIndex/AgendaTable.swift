@@ -45,6 +45,7 @@ package struct AgendaTable {
         item.job = name
         item.timeZone = schedule.zoneName
         var start = span.lowerBound
+        // Each period covers `start..<end`; it includes its `through`, so `end` is one tick later.
         for period in job.periods where start <= period.through && start < span.upperBound {
             let end =
                 period.through < span.upperBound
@@ -56,7 +57,7 @@ package struct AgendaTable {
                 continue
             }
             item.starts += count
-            var last = start - Self.tick
+            var last = start - Self.tick  // `next(after:)` must be able to return `start` itself.
             while item.scheduledTimes.count < Self.listedTimesLimit,
                 let due = schedule.next(after: last),
                 due < end

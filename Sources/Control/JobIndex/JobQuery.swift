@@ -62,6 +62,7 @@ package struct JobQuery: Sendable {
         { term.matches($0.job.candidate) }
     }
 
+    /// The tests of which one must match: for the values of a word like `key:a,b`, or for text.
     private mutating func term(_ word: Substring) throws -> [Test] {
         guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
             let text = String(word.filter { $0 != "\"" })

@@ -80,7 +80,7 @@ package actor LastRuns {
         defer { isReading = false }
         var times: [UID: Instant] = [:]
         for job in jobs {
-            // Read it unless it is cached, and again if a wrong clock dated it in the future.
+            // Query the store if the job is not cached, or a wrong clock dated it in the future.
             if successes[job].map({ $0?.isAhead(of: now) == true }) ?? true {
                 let neverRan = runs[job].map { $0 == nil } ?? false
                 successes[job] = .some(neverRan ? nil : try await lastSuccess(of: job, at: now))
@@ -98,7 +98,7 @@ package actor LastRuns {
             for run in found where !incomplete.contains(run.key.scheduledTime) {
                 let time = run.key.scheduledTime
                 let step = run.cause.isShard ? try await store.shardedStep(of: run.key) : nil
-                // A shard's success counts only if all shards of its time have succeeded.
+                // The run counts, unless it is a shard of a time that has not wholly succeeded.
                 guard let step, step.phase != .ended || !step.state.isSuccessful else {
                     return run.finishedAt ?? run.claimedAt
                 }

@@ -33,7 +33,7 @@ package actor UpcomingJobs {
     private var isReading = false
     /// Whether the job list is being read in the background.
     package private(set) var isIndexing = false
-    private var zoneUpdateCount = 0
+    private var zoneUpdateCount = 0  // It lets `put` notice a zone update while it is suspended.
 
     package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
         self.feed = feed
@@ -93,7 +93,7 @@ package actor UpcomingJobs {
         if !isComplete, !isIndexing {
             isIndexing = true
             Task {
-                // Pause between rounds, so that other callers get a turn.
+                // Pause between rounds to give other callers a turn; stop if a read has failed.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
                     await Task.pause(for: .milliseconds(10))
                 }
@@ -189,7 +189,7 @@ package actor UpcomingJobs {
         return false
     }
 
-    /// Indexes a record; returns `false` and leaves the job stale if its calendars cannot be read.
+    /// Indexes a job or a changed calendar; `false` if a job stays stale for lack of its calendars.
     @discardableResult
     private func put(_ record: ObjectRecord, at now: Instant) async -> Bool {
         let (tenant, name) = (record.key.tenant, record.key.name)

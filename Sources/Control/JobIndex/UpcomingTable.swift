@@ -6,7 +6,6 @@ package import Vocabulary
 /// Memory grows with the jobs: a name, a uid and a time each. Updates and removals leave stale
 /// entries in the heap, which are skipped. Once those outnumber the jobs, the heap is rebuilt.
 package struct UpcomingTable: Sendable {
-    /// A job with its next due time.
     package struct DueJob: Equatable, Sendable {
         package let due: Instant
         package let name: String
@@ -58,7 +57,7 @@ package struct UpcomingTable: Sendable {
             position = known
             slots[Int(position)].terms = slot.terms
             guard slots[Int(position)].due != due || slots[Int(position)].hasCalendar != hasCalendar
-            else { return }
+            else { return }  // At most the requirements have changed, so the heap stays as it is.
             slots[Int(position)] = slot
         } else if let free = vacant.popLast() {
             position = free

@@ -58,6 +58,7 @@ package enum MasterCommand {
 
     /// Runs the program and returns its exit code.
     package static func main(_ arguments: [String]) async -> Int32 {
+        // These parts of commands work on the store, and can be run as the service's user.
         let steps = [
             InitCommand.step(makeAdmin), JoinCommand.step, RecoveryCommands.step(makeAdmin),
             MoveCommand.step, tokenStep,

@@ -68,7 +68,7 @@ enum MoveCommand {
         var new = try targetURL(invocation)
         let setting = try StoreSetting(new)
         let file = invocation.text("store-file")
-        var counts = Value.null
+        var counts = Value.null  // It stays null if an earlier command has done the move.
         if case .sqlite(let path) = try StoreURL(old) {
             // Run as the members' user, so that a store they could not open fails here.
             let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil

@@ -100,7 +100,6 @@ package protocol Fleet: Sendable {
 
     /// Encrypts values so that every member can decrypt them.
     var vault: Vault { get }
-    /// Announces a change to the job list.
     func announce(_ batch: ChangeBatch)
 
     /// Notifies `node` of a kill order for one of its runs.

@@ -36,7 +36,7 @@ struct Claims {
     /// Fills in claims that the ID token lacks, unless `userInfo` has another subject (5.3.2).
     mutating func add(userInfo: Value) {
         guard userInfo["sub"] == members["sub"] else { return }
-        members = userInfo.with(members.object ?? [:])
+        members = userInfo.with(members.object ?? [:])  // The ID token's claims win.
         if address?.isVerified == nil { address = Address(in: userInfo) ?? address }
     }
 

@@ -62,6 +62,7 @@ package struct OpenIDProvider: Sendable {
             clientSecret = FileSetting(secret, path: path)
         }
         for text in invocation.texts("oidc-role") {
+            // GROUP=ROLE@TENANT[:APP], where the tenant `*` (the whole cluster) takes no app.
             let form = /(.+)=([a-z]+)@([^=@:]+)(?::([^=@:]+))?/
             guard let (_, group, word, tenant, app) = text.wholeMatch(of: form)?.output,
                 let role = Role(word: String(word)),
@@ -141,7 +142,7 @@ package struct OpenIDProvider: Sendable {
         do {
             claims.add(userInfo: try await fetchJSON(call))
         } catch {
-            // The address is optional, but missing groups would cost the user their roles.
+            // Only missing groups are fatal, since roles need them; the caller reports too many.
             if claims.groups == nil, !claims.hasTooManyGroups { throw error }
         }
         return claims
@@ -216,7 +217,7 @@ package struct OpenIDProvider: Sendable {
         }
         var call = call
         (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
-        call.proxy = call.url.hasPrefix("http:") ? .none : proxy
+        call.proxy = call.url.hasPrefix("http:") ? .none : proxy  // Only loopback is `http:`.
         let response: HTTPClientResponse
         do { response = try await client.send(call) } catch {
             throw Problems.signIn.providerUnreachable("\(error)")

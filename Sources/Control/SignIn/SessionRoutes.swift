@@ -22,7 +22,7 @@ struct SessionRoutes: Sendable {
             ),
             Route(Endpoints.sessions, .signedIn, list),
             Route(Endpoints.signOut, .signedIn) { request in
-                // No session has this ID; it completes the error for a caller without a session.
+                // A caller without a session gets the error for an unknown ID, with these words.
                 let own = request.call.principal.session ?? "of this request"
                 return try await signOut(request.query.isEverywhere ? nil : own, request.call)
             },
@@ -119,7 +119,7 @@ struct SessionRoutes: Sendable {
 
     /// Refuses a personal token that was limited to a role, and so is not to manage the account.
     private func requireAllRights(_ call: Call) async throws {
-        guard call.principal.personalTokenEnd != nil else { return }
+        guard call.principal.personalTokenEnd != nil else { return }  // It has no personal token.
         let tokens = try await sessions.accounts.state(of: try account(call)).login.tokens
         if let role = tokens.first(where: { $0.id == call.principal.session })?.role {
             throw Problems.signIn.personalTokenLimited(role.word)

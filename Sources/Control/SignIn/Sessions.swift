@@ -72,7 +72,6 @@ package final class Sessions: Sendable {
 
     var accounts: Accounts { operations.accounts }
 
-    /// The routes of sessions, and the pages for signing in.
     package var routes: [Route] {
         SessionRoutes(sessions: self).routes + LoginRoutes(sessions: self).routes
             + PageRoutes(sessions: self).routes
@@ -108,7 +107,6 @@ package final class Sessions: Sendable {
         return principal
     }
 
-    /// The `Caller` to pass to operations for `call`.
     package func caller(of call: Call) -> Caller {
         call.principal.caller(in: call.tenant, from: call.request.peer, at: NodeName(site.master))
     }
@@ -133,6 +131,7 @@ package final class Sessions: Sendable {
             guard PersonalToken(String(text.trimmed)) == nil else {
                 throw Problems.signIn.personalTokenInBrowser()
             }
+            // A malformed token gets an empty digest, and is refused like any unknown token.
             let digest = AccessToken(String(text.trimmed))?.digest.description ?? ""
             let name = try await name(of: .token(digest), request)
             let user = source(name, request, via: "token \(TokenScope.id(of: digest))")

@@ -102,7 +102,7 @@ package struct ChainState: Sendable {
             return Obstacle(job: step.name, time: time, reason: reason)
         }
         guard skip == .overlap else { return nil }
-        // A backfill has an old scheduled time, but was not there when later times were skipped.
+        // Blame the oldest unfinished work, except backfills, which may be newer than the skip.
         let keys =
             step.openRuns.filter { !$0.cause.isBackfill }.map(\.key)
             + step.waiting.filter { !$0.cause.isBackfill }.map(\.key)
@@ -141,7 +141,7 @@ extension ChainState.Step {
             return runs(run)
         }
         if case .allow = job.spec.overlap { return obstacle(wait) }
-        // Without overlap, a start that is due waits for the further attempt of an earlier time.
+        // If runs must not overlap, a due start waits for the pending retry of an earlier time.
         let retried = waiting.filter(\.cause.isFurtherAttempt).map(\.key.scheduledTime).min()
         guard start.notBefore <= now, let retried, retried < time else { return obstacle(wait) }
         return obstacle(to: retried, at: now)
@@ -160,6 +160,7 @@ extension ChainState.Step {
         return ChainState.Obstacle(job: name, time: time, reason: reason)
     }
 
+    /// The obstacle that an open run is: its node is dead, it awaits approval, or it is running.
     private func runs(_ run: RunRecord) -> ChainState.Obstacle {
         let isLost = lostRuns.contains(run.id) && !run.outlivesNode
         let wait = isLost ? Reasons.waits.stepOnDeadNode(run.node) : run.approvalWait(job.spec)

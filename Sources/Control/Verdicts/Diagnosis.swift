@@ -49,7 +49,6 @@ package struct Diagnosis: Equatable, Sendable {
     /// Whether somebody has asked for this wait, or another kind of incident reports it.
     package let isExpected: Bool
 
-    /// The scheduled time that the work belongs to.
     package var scheduledTime: Instant {
         switch work {
         case .scheduledTime(let time), .timers(let time, _), .ping(let time): time

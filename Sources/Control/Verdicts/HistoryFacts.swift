@@ -89,6 +89,7 @@ package struct HistoryFacts: Sendable {
         facts.skip = skips.filter { $0.covers(time) }.min { $0.through < $1.through }
         if facts.skip?.reason == .overlap { facts.findOverlappingRun(among: runs.values.joined()) }
         (facts.step, facts.window, facts.podWait) = (steps[time], windows[time], podWaits[time])
+        // The chain's first job has begun this time, or has yet to claim it.
         let isExpected = chainTimes.contains(time) || facts.isUnclaimed(after: common.cursor)
         facts.chainRoot?.isExpected = isExpected
         facts.chainSkip = chainSkips.first { $0.covers(time) }?.reason
@@ -105,7 +106,7 @@ extension SkipRange {
     ///
     /// The other skips are written when a job's cursor passes their times, and so never overlap.
     package var mayBeInsideRange: Bool {
-        from.duration(to: through) == .milliseconds(1)
+        from.duration(to: through) == .milliseconds(1)  // A single skipped time.
             && [.superseded, .after, .paused, .history].contains(reason)
     }
 }

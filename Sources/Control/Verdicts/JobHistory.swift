@@ -50,7 +50,7 @@ package struct JobHistory: Sendable {
                 let bound = single.contains(time) ? nil : bounds.filter { $0 < time }.max()
                 position = HistoryCursor(bound ?? time - Self.tick)
                 if facts.newerRuns[time] != nil {
-                    // These times were not pruned by count, but older ones may have been by age.
+                    // The run limit has pruned none of these; stop where the age limit may have.
                     position = max(position, HistoryCursor(facts.expiredThrough))
                 }
                 addTimes(after: position.time, through: time, facts)
@@ -73,6 +73,7 @@ package struct JobHistory: Sendable {
         let timeline = all.timeline
         if let first = timeline.instant(after: start), first < time {
             entry.first = first
+            // Use the recorded count if the skip covers exactly these times; otherwise count them.
             if let skip = facts.skip, skip.count > 0, timeline.instant(after: skip.from) == first,
                 timeline.instant(atOrBefore: skip.through) == time
             {
@@ -154,7 +155,7 @@ extension HistoryFacts {
 
             let replaced = index == 0 ? common.now : versions[index - 1].head.updated
             var ends: Set<Instant> = []
-            // Whether no pause of this version follows `end`; it is true only once for each `end`.
+            // Whether `end` falls in this version and no pause follows; each `end` counts once.
             func isResumed(after end: Instant) -> Bool {
                 head.updated <= end && end < replaced && ends.insert(end).inserted
                     && version.pauses(at: end + .milliseconds(1)).isEmpty

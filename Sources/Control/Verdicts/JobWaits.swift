@@ -130,6 +130,7 @@ package struct JobWaits: Sendable {
         }
     }
 
+    /// Whether it is normal to wait for `obstacle`; `cause` is `nil` unless the work is a start.
     private func isExpected(_ obstacle: Diagnosis.Obstacle, for cause: Cause?) -> Bool {
         switch obstacle {
         case .refused, .hold, .earlierBackfill, .earlierInGroup, .noNode, .noWorker, .missingPing:
@@ -137,7 +138,8 @@ package struct JobWaits: Sendable {
         case .noBuild: return false
         case .busySlots where cause?.isBackfill == true: return true
         case .busySlots, .busyWorkers, .ineligibleOwner, .unclaimed:
-            // Starts that come in great numbers are in order as long as some of them run.
+            // Starts that come in great numbers may wait as long as some of them run, except for
+            // a shard that any node may take, but that a node with a free slot has not claimed.
             guard let cause, store.isRunning else { return false }
             if case .unclaimed = obstacle, cause == .shard(on: nil) { return false }
             return cause.isExpectedToQueue || cause == .catchUp || job.spec.flow.shards != nil

@@ -77,19 +77,18 @@ package struct NodeFacts: Sendable {
         )
     }
 
-    /// Who holds the slots of the workers of `app`.
     func holders(ofWorkersOf app: AppName) -> [Reason] {
         summary(of: workerRuns[app] ?? [], for: app.tenant)
     }
 
-    /// The number of `runs` of the jobs that have most, and of the rest.
+    /// Counts `runs` for each of the tenant's busiest jobs, its other jobs, and other tenants.
     private func summary(of runs: [Holder], for tenant: String) -> [Reason] {
         let own = Dictionary(grouping: runs.filter { $0.job.tenant == tenant }, by: \.job.name)
         let largest = own.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
         let named = largest.prefix(namesJobs ? Self.namedHolders : 0)
         let rest = largest.dropFirst(named.count).map(\.value.count).reduce(0, +)
         let foreign = runs.count { $0.job.tenant != tenant }
-        let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }
+        let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }  // `true`: other tenants.
         return named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
             + others.map { Reasons.waits.slotsOfOthers($1, $0) }
     }

@@ -113,7 +113,7 @@ struct SkipExplanation {
     }
 
     private static func pauseReason(_ facts: WhyFacts) -> Reason {
-        // A downstream job is skipped when its turn comes, and has no schedule of its own.
+        // A downstream job has no schedule, so use the time at which its turn met the pause.
         let time = facts.step?.pausedAt ?? facts.at
         if let pause = facts.job.pause(at: time), time > pause.since {
             return Reasons.skips.skippedInPause(pause.since, pause.until, pause.summary)

@@ -50,19 +50,19 @@ struct TimeSummary {
         entry.runs = facts.runs.map { RunView($0, isLost: WhyReport.isLost($0, facts)) }
         entry.runCount = max(all.runs.count, facts.step?.shards.ended ?? 0)
         entry.run = deciding?.id
-        // The sentences about skips name times and runs, which differ although the cause does not.
+        // Compare skips by code, since their texts name times and runs; `.after` is the exception.
         let isByCode = facts.skip.map { $0.reason != .after } ?? false
         // The length of a wait differs every time, so only whether there was one is compared.
         cause = [outcome.word, report.verdict.word, ending?.text, wait?.code].compactMap(\.self)
         cause += causes.map { isByCode ? $0.code : $0.text } + facts.runs.map(\.cause.word)
     }
 
-    /// The last attempt; with shards, the last attempt of one that is running or has failed.
+    /// The last attempt; with shards, that of a running, else a failed, else any other shard.
     private static func decidingRun(_ facts: WhyFacts) -> RunRecord? {
         let runs = facts.runs.sorted { $0.fence > $1.fence }
         guard runs.first?.cause.isShard == true else { return runs.first }
         var seen: Set<Shard> = []
-        let last = runs.filter { seen.insert($0.key.shard).inserted }
+        let last = runs.filter { seen.insert($0.key.shard).inserted }  // The newest of each.
         // The runs may omit a successful retry, so the step, if known, says which shards failed.
         let failed = facts.step.map { Set($0.shards.failed) }
         let unsuccessful = last.filter {

@@ -12,7 +12,6 @@ package struct WhyFacts: Sendable {
         case excluded
         /// An edit took it off the schedule while it was waiting out its jitter.
         case withdrawn(editedAt: Instant)
-        /// Nothing was due then.
         case notDue
         /// The job runs only manually or by pending starts.
         case noSchedule
@@ -134,7 +133,8 @@ extension WhyFacts {
             let hadFinished = run.finishedAt.map { $0 <= time } ?? false
             return run.key.scheduledTime < time && !hadFinished
         }.sorted { $0.id > $1.id }
-        // A later claim was waiting if it came within a minute, or was scheduled and needed a pool.
+        // A run claimed after `time` counts as having waited then if it was claimed within a
+        // minute, or if it was a scheduled run of a job with a pool.
         overlappingRun =
             unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {

@@ -75,7 +75,7 @@ package struct WhyQuestion: Equatable, Sendable {
         if let start = timeline.start(scheduledIn: matchRange), isMeant(delayedStart: start) {
             return (start, .due)
         }
-        // A withdrawn start may match by its time with jitter or, failing that, without it.
+        // Try the latest withdrawn start that is due by `end` with jitter, then without jitter.
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
         }
@@ -94,6 +94,7 @@ package struct WhyQuestion: Equatable, Sendable {
         {
             return (nominal, .excluded)
         }
+        // A start that an edit withdrew is meant unless the job has been due since that edit.
         if let withdrawn = timeline.withdrawnStart(scheduledBy: now),
             (due ?? .startOfTime) <= withdrawn.editedAt
         {

@@ -22,7 +22,6 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var entries: [VerdictView.Line] = []
     /// The sentences that say why this very time has not run or not ended, for the history.
     private(set) var causes: [Reason] = []
-    /// The job that holds up the chain.
     private(set) var chainObstacle: ChainState.Obstacle?
     /// Whether the app's code no longer declares the job, so that no remedy should start it.
     private var isUndeclared = false
@@ -101,7 +100,7 @@ package struct WhyReport: Equatable, Sendable {
                 causes.append(
                     facts.skip.map { SkipExplanation($0.reason, facts).reason } ?? line.reason
                 )
-            // The step names only those upstream jobs that have yet to end.
+            // The step's own reasons, added below, already name the upstream jobs that are awaited.
             case .waiting where facts.step?.phase == .waiting && !chain.isEmpty: break
             case .waiting: causes.append(Reasons.why.waiting(line.reason))
             case .notRun, .approval: causes.append(line.reason)
@@ -231,6 +230,7 @@ package struct WhyReport: Equatable, Sendable {
 
     // MARK: The verdict
 
+    /// Sets the verdict from a window, else from the time's records, its chain, or its schedule.
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.start != nil
         if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
@@ -260,6 +260,7 @@ package struct WhyReport: Equatable, Sendable {
             add(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
+        // The rest applies only to a time without a run, a skip or a pending start.
         guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
         if let cancellation = facts.step?.cancellation {
             verdict = .skipped

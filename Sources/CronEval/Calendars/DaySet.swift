@@ -160,6 +160,7 @@ extension CivilMonth {
         let low = max(first - firstDay, 0) + 1
         let high = min(last - firstDay + 1, Int64(length))
         guard low <= high else { return 0 }
+        // The difference of the two powers of two has the bits `low` through `high` set.
         return UInt32(truncatingIfNeeded: (UInt64(2) << high) - (UInt64(1) << low))
     }
 }

@@ -45,7 +45,7 @@ package struct EventClassifier {
     /// The search strings that matched no event, possibly because of a typo.
     package var unmatched: [String] { (texts + daysOff).filter { !matched.contains($0) } }
 
-    /// The file's categories of days with their counts, if any, as in `12 of "Public holiday"`.
+    /// The file's categories, most frequent first, as in `12 of "Public holiday"`; may be empty.
     package var categoryCounts: [String] {
         guard (2...Self.categoryLimit).contains(categories.count), daysOff.isEmpty else {
             return []

@@ -42,7 +42,6 @@ package struct AllDayEvent: Equatable, Sendable {
 ///
 /// - SeeAlso: RFC 5545.
 package struct ICalendar: Equatable, Sendable {
-    /// Limits on the size and complexity of a file.
     package enum Limits {
         /// Bytes of a file.
         package static let bytes = 4 << 20
@@ -59,7 +58,6 @@ package struct ICalendar: Equatable, Sendable {
         package static let notes = 1_000
     }
 
-    /// The calendar name declared in the file, if any.
     package let name: String?
     /// The all-day events that have days, in the order of the file.
     package let events: [AllDayEvent]

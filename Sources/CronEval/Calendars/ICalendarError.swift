@@ -2,7 +2,6 @@
 
 internal import Vocabulary
 
-/// An error that prevents parsing an iCalendar file.
 package struct ICalendarError: Error, Equatable, Sendable {
     /// The kind of error; the raw value is its code in the API.
     package enum Code: String, CaseIterable, Hashable, Sendable {

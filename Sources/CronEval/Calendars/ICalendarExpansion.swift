@@ -265,7 +265,6 @@ extension ICalendarExpansion {
         notes.add(.ignoredTime, line: property.line, "\(text): only its date is used")
     }
 
-    /// Adds a note that `entry` is ignored, with `text` as the reason.
     private mutating func skip(
         _ kind: ICalendarNote.Kind,
         _ entry: ICalendarEntry,

@@ -63,7 +63,6 @@ struct ICalendarReader {
 
     mutating func read() throws(ICalendarError) {
         while let line = try lines.next() {
-            // Tolerate blank lines, such as a trailing one.
             guard !line.bytes.trimmed.isEmpty else { continue }
             guard let property = ICalendarProperty(line) else {
                 try ignore(line)
@@ -74,6 +73,7 @@ struct ICalendarReader {
             case "END" where hasCalendar: try end(property)
             case _ where open.isEmpty: try ignore(line)
             case _ where isDirectlyInCalendar: try readCalendarProperty(property)
+            // Depth 2 is directly inside an event; deeper properties, as of an alarm, are ignored.
             default: if open.count == 2, entry != nil { try readEventProperty(property) }
             }
         }

@@ -2,7 +2,6 @@
 
 extension ICalendarRule {
     enum ParseResult {
-        /// A parsed rule, with notes about its line.
         case rule(ICalendarRule, remarks: [(kind: ICalendarNote.Kind, text: String)])
         /// The unsupported part of a valid rule, with its value.
         case unsupported(String)

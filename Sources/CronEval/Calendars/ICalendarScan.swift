@@ -132,7 +132,7 @@ struct ICalendarScan {
     }
 
     private mutating func addOccurrence(_ day: Int64) throws(ICalendarError) {
-        guard day > startDay, !isDone else { return }
+        guard day > startDay, !isDone else { return }  // The first occurrence is not reported.
         guard day <= lastDay else {
             isDone = true
             return
@@ -200,7 +200,7 @@ extension ICalendarScan {
             month = Int(index - year * 12) + 1
             length = CivilDate.length(ofMonth: month, year: Int(year))
             yearLength = CivilDate.isLeap(Int(year)) ? 366 : 365
-            // Count as if February had 30 days, and then correct for that.
+            // The first term (1, 32, 62, …) gives February 30 days; the second corrects that.
             firstDayOfYear = (367 * month - 350) / 12 - (month > 2 ? 367 - yearLength : 0)
             firstDay = Self.newYear(year) + Int64(firstDayOfYear - 1)
             firstWeekday = Int((firstDay + 4).floorRemainder(dividingBy: 7))

@@ -27,13 +27,13 @@ struct FieldReader {
         selection.isStarred = first == UInt8(ascii: "*")
         if item.count == 1 {
             if first == UInt8(ascii: "?"), field.isDay { selection.isStarred = true }
-            selection.isPlain = selection.isStarred
+            selection.isPlain = selection.isStarred  // The whole field is `*`, or `?` for a day.
             if selection.isPlain {
                 select(from: field.cycle.lowerBound, through: field.cycle.upperBound)
                 return selection
             }
         }
-        selection.hasPlus = field == .dayOfWeek && accept("+")
+        selection.hasPlus = field == .dayOfWeek && accept("+")  // Both day fields must match.
         while true {
             let close = bytes[position..<end].firstIndex(of: UInt8(ascii: ",")) ?? end
             item = position..<close
@@ -168,6 +168,7 @@ struct FieldReader {
         } else {
             guard isNumbered else { throw unexpectedCharacter }
             let occurrence = try readNumber(within: 1...5)
+            // `weeks` has seven bits, one per weekday, for each of the five occurrences.
             selection.special.weeks |= 1 << UInt64(7 * (occurrence - 1) + day)
         }
         try endSpecial()
@@ -218,7 +219,6 @@ struct FieldReader {
         position < item.upperBound ? bytes[position] : nil
     }
 
-    /// Moves past `character` if it is next.
     private mutating func accept(_ character: Unicode.Scalar) -> Bool {
         guard next == UInt8(ascii: character) else { return false }
         position += 1

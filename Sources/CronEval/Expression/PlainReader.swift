@@ -89,7 +89,7 @@ struct PlainReader {
                     return Field(values: 1 &<< number)
                 }
             }
-            guard first.isBlank else { break }
+            guard first.isBlank else { break }  // Skip extra blanks; anything else is a list.
             advance(by: 1)
             refill(bytes)
         }
@@ -224,7 +224,7 @@ struct PlainReader {
 
     @inline(__always)
     private static func mask(from low: UInt64, through high: UInt64) -> UInt64 {
-        (2 &<< high) &- (1 &<< low)
+        (2 &<< high) &- (1 &<< low)  // This sets the bits from `low` through `high`.
     }
 
     /// Every `step`-th bit from `low` on.
@@ -233,7 +233,7 @@ struct PlainReader {
         var mask: UInt64 = 1 &<< low
         var distance = step
         while distance < 64 {
-            mask |= mask &<< distance
+            mask |= mask &<< distance  // Each pass doubles the number of bits that are set.
             distance &*= 2
         }
         return mask

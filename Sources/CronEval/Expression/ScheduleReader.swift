@@ -88,6 +88,7 @@ struct ScheduleReader {
         }
         let pattern = builder.pattern
         warnings = builder.warnings(of: pattern)
+        // A cycle counts from day 0, in 1970, until `Timing.anchored(at:in:)` gives it a start.
         return position < end ? pattern.repeating(try readCycle(), from: 0) : pattern
     }
 

@@ -1,4 +1,4 @@
-/// Searches for fire times, in UTC seconds, under a given wall clock.
+/// Searches for fire times in UTC seconds; `low`, `high` and `match` below are in wall time.
 ///
 /// Wall time is linear within a segment of constant offset, so one wall-time search is valid to the
 /// segment's end, and for later segments whose wall time continues from there. It must be repeated
@@ -31,7 +31,7 @@ extension WallTimes {
             index += 1
             guard index < segments.count else { return nil }
             segment = segments[index]
-            // Up to here nothing matched since `low`, so only a match in the gap has an echo.
+            // `match` is the next matching wall time; there is an echo only if the gap skips it.
             if clock.catchesUp(segment), match < segment.start + segment.offset {
                 echo = firstEcho(atOrAfter: segment.start, in: segment)
             }
@@ -57,11 +57,11 @@ extension WallTimes {
             let segment = segments[index]
             let direct = match - segment.offset
             let isDirect = direct >= clock.start(of: segment)
-            // Echoes lie within the first minute, so later matches need not be compared.
+            // Return the match unless an echo could be later; echoes lie in the first minute.
             if isDirect, direct - segment.start >= 60 || !clock.catchesUp(segment) {
                 return direct >= 0 ? direct : nil
             }
-            guard segment.end > 0, index > 0 else { return nil }
+            guard segment.end > 0, index > 0 else { return nil }  // Nothing fires before 1970.
             let previous = segments[index - 1]
             // Look for an echo unless the last match lies before the gap.
             if clock.catchesUp(segment), isDirect || match >= segment.start + previous.offset {

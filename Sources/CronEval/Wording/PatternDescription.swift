@@ -117,6 +117,7 @@ struct PatternDescription {
     /// Describes the day-of-week field, as in `Monday to Friday` or `the last Friday of the month`.
     private var weekdays: String {
         var parts = runs(Self.setBits(UInt64(days.weekdays))) { phrases.weekdays[$0] }
+        // `weeks` has seven weekday bits for each of the month's five weeks, as in `FRI#2`.
         let weekMasks = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
         let isPlain = special.weeks == 0 && special.lastWeek == 0  // No `#` or `L` item.
         for (weekMask, ordinal) in zip(weekMasks, phrases.ordinals) {

@@ -51,6 +51,7 @@ struct Phrases: Sendable {
 
     var everyDay = "every day"
     var on = "on {0}"
+    /// These two combine days of the month, `{0}`, with weekdays, `{1}`.
     var bothDays = "{0} if it is {1}"
     var eitherDay = "{0} and on {1}"
     var ofMonths = "{0} of {1}"
@@ -146,7 +147,7 @@ extension String {
             if let position = rest[digit].wholeNumberValue, position < parts.count {
                 text += parts[position]
             }
-            rest = rest[rest.index(digit, offsetBy: 2)...]
+            rest = rest[rest.index(digit, offsetBy: 2)...]  // Skip the digit and the `}`.
         }
         return text + rest
     }

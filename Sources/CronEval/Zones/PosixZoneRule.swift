@@ -2,7 +2,6 @@
 ///
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
 struct PosixZoneRule: Sendable {
-    /// The day and time of a yearly clock change.
     private struct Transition {
         enum Day {
             /// 1 to 365; 29 February is never counted.
@@ -77,7 +76,7 @@ struct PosixZoneRule: Sendable {
             let ordered = summer.0 < winter.0 ? [summer, winter] : [winter, summer]
             for change in ordered where change.0 > time {
                 if let last = changes.last, change.0 <= last.time {
-                    // Year-round summer time ends and restarts in the same second.
+                    // Year-round summer time ends and restarts in the same second; drop the end.
                     changes.removeLast()
                     guard change.0 > (changes.last?.time ?? time) else { continue }
                 }

@@ -25,7 +25,7 @@ extension TimeZoneRules {
         if version >= UInt8(ascii: "2") {
             // The first block is only for 32-bit readers; the second has the complete data.
             try file.skipBlock(timeSize: 4)
-            _ = try file.readHeader()
+            _ = try file.readHeader()  // The second block has its own counts.
             try file.readBlock(timeSize: 8)
             try file.readFooter()
         } else {
@@ -85,7 +85,7 @@ private struct ZoneFile {
         position += size
     }
 
-    /// 142 million years, which still fits in 64 bits as milliseconds.
+    /// A bound on times in seconds (142 million years), so that milliseconds fit in 64 bits.
     private static let endOfTime: Int64 = 1 << 52
 
     mutating func readBlock(timeSize: Int) throws(ZoneFileError) {
@@ -120,17 +120,18 @@ private struct ZoneFile {
         }
     }
 
+    /// Reads the footer between two newlines (0x0A): the rule for times after the last change.
     mutating func readFooter() throws(ZoneFileError) {
         guard position < bytes.count, bytes[position] == 0x0A else { throw .truncated }
         let text = bytes[(position + 1)...]
         guard let close = text.firstIndex(of: 0x0A) else { throw .truncated }
-        guard close > text.startIndex else { return }
+        guard close > text.startIndex else { return }  // The footer may be empty.
         guard let rule = PosixZoneRule(text[..<close]) else { throw .footer }
         footer = rule
     }
 
     private func signedNumber(at start: Int, size: Int) -> Int64 {
-        let highest = Int64(Int8(bitPattern: bytes[start]))
+        let highest = Int64(Int8(bitPattern: bytes[start]))  // The first byte carries the sign.
         return bytes[start + 1..<start + size].reduce(highest) { $0 << 8 | Int64($1) }
     }
 }

@@ -91,7 +91,7 @@ struct PingEndpoint: Endpoint {
     /// Looks up a job by its slug or, without a key, by its ping UUID, which is the credential.
     private func job(named name: String, _ call: CompatCall) async throws -> Target {
         guard call.key == nil else { return try await job(slug: name, call) }
-        // The job's owner is unknown until the store is read, so the call counts as anonymous.
+        // The call uses an anonymous connection slot until its job is found, then one of the job's.
         try call.open.slot.acquire(for: .anonymous(address: call.request.peer))
         guard let digits = PingTask.digits(of: name),
             let job = try await member.operations.pings.pingedJob(digits)

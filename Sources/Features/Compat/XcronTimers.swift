@@ -14,7 +14,7 @@ internal import Vocabulary
 /// rejected, so the job of a past period gets no more timers, and is deleted without a race.
 struct XcronID: Equatable {
     private static let periodSeconds: Int64 = 28 * 86_400
-    private static let firstPeriod: Int64 = 1_000
+    private static let firstPeriod: Int64 = 1_000  // This offset gives every period four digits.
     private static let jobPrefix = "xcron/once-"
 
     let text: String
@@ -65,6 +65,7 @@ struct XcronTimers {
         guard caller.may(.editJob), request.fitsTimer(ofJob: Self.spec(for: task), at: now) else {
             return nil
         }
+        // Try another id if its job calls a different URL, or if the timer is not created.
         for attempt in 0..<Self.maxAttempts {
             let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
             guard try await ensureCreated(ofJob: id.job, for: task) else { continue }

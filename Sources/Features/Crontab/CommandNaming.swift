@@ -6,7 +6,6 @@ internal import Vocabulary
 ///
 /// Deleting a crontab's first line must not give its job the second line's work.
 enum CommandNaming {
-    /// The input to naming: a command and its schedule.
     struct Line: Hashable, Sendable {
         let command: String
         let schedule: String
@@ -148,6 +147,7 @@ struct ParsedCommand {
         }.joined(separator: "-")
     }
 
+    /// The program behind any assignments, wrappers and interpreters; `nil` for a setup command.
     private static func program(in words: ArraySlice<String>) -> String? {
         guard let first = words.first else { return nil }
         let rest = words.dropFirst()
@@ -183,7 +183,7 @@ struct ParsedCommand {
             case "systemd-cat": ["-t", "-p"]
             case "timeout": ["-s", "-k"]
             case "flock": ["-w", "-E"]
-            default: ["-n", "-c"]
+            default: ["-n", "-c"]  // As in `nice -n 5` and `ionice -c 3`.
             }
         while let word = rest.first {
             if word.hasPrefix("-") {

@@ -20,7 +20,7 @@ package struct CrontabOptions: Equatable, Sendable {
 
     package init() {}
 
-    /// The fields that a crontab and these options can express.
+    /// The fields that a crontab and these options can express; `""` has the top-level ones.
     var ownedFields: OwnedFields {
         let fields = [
             "": "schedule time_zone description owner mailto jitter",
@@ -49,7 +49,6 @@ package struct CrontabPlan: Sendable {
         case refused(String)
     }
 
-    /// A planned job, and the line that it comes from.
     package struct Job: Sendable {
         package fileprivate(set) var name: String
         let entry: CrontabEntry

@@ -60,6 +60,7 @@ struct CrontabReader {
                     "it uses \(name), whose assignment above was refused; fix that line"
                 )
             }
+            // Past the variable limit the job is refused anyway, so no more are added.
             if let value = settingVariables[name],
                 own.variableCount <= CrontabSettings.maxVariables
             {

@@ -88,7 +88,7 @@ struct CrontabSchedule {
         var rest = line
         let period = rest.takeWord()
         let (delay, name) = (rest.takeWord(), rest.takeWord())
-        // A day-of-month field never has three letters.
+        // In a crontab, `name` would be the day of the month, which never has three letters.
         guard CrontabTokens.isNumber(delay), name.count(where: \.isLetter) > 2, !rest.isEmpty,
             CrontabTokens.isNumber(period) || period.first == "@"
         else { return }
@@ -142,7 +142,7 @@ struct CrontabFields {
             isRandom = true
             let step = steps.count == 2 ? "/\(steps[1])" : ""
             if ends.allSatisfy(\.isEmpty) { return "H\(step)" }
-            // Both 0 and 7 are Sunday.
+            // Field 4 is the weekday; an open range ends at 6, because both 0 and 7 are Sunday.
             let last = index == 4 ? 6 : field.range.upperBound
             let low = ends[0].isEmpty ? "\(field.range.lowerBound)" : String(ends[0])
             let high = ends[1].isEmpty ? "\(last)" : String(ends[1])
@@ -178,7 +178,7 @@ struct CrontabFields {
                 backward[index]?.count == words[index].split(separator: ",").count
             }
         )
-        let dayFields = [2, 4]
+        let dayFields = [2, 4]  // The day of the month and the weekday.
         let isEitherDay = dayFields.allSatisfy { words[$0].first != "*" }
         let hasDays =
             isEitherDay ? !empty.isSuperset(of: dayFields) : empty.isDisjoint(with: dayFields)

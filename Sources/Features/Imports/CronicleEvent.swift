@@ -15,7 +15,7 @@ enum CronicleEvent {
     private static let timingFields = ["minutes", "hours", "days", "months", "weekdays", "years"]
     /// Shells that accept a script after `-c`.
     private static let shells: Set<Substring> = ["sh", "ash", "bash", "dash", "ksh", "zsh"]
-    /// The keys under which an event's inherited settings are attached to it.
+    /// The keys under which an event gets the settings of its plugin and of its category.
     private static let plugin = "plugins"
     private static let category = "categories"
 
@@ -36,7 +36,7 @@ enum CronicleEvent {
             ]
             return translate(event.with(inherited))
         }
-        // Titles need not be unique.
+        // Titles need not be unique, so each later job with the same name gets its id appended.
         for index in jobs.indices.reversed()
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
             jobs[index].name += "-" + ForeignName.slug(events[index].text("id"))
@@ -79,6 +79,7 @@ enum CronicleEvent {
         var draft = Translation(source, title: title, name: name ?? "")
         draft.markMapped("title", to: "name")
         draft.map("notes", as: "description")
+        // The name cannot reproduce such a title, so the description keeps it.
         if !title.allSatisfy(\.isASCII) {
             let lines = [title, source.text("notes")].filter { !$0.isEmpty }
             draft.set("description", .string(lines.joined(separator: "\n")))
@@ -127,7 +128,7 @@ enum CronicleEvent {
 
     private static func readOverlap(_ draft: inout Translation) {
         let isQueued = draft["queue"]?.isOn == true
-        draft.set("overlap", "allow")
+        draft.set("overlap", "allow")  // This applies if `max_children` is absent.
         draft.map("max_children", as: "overlap") { limit in
             switch try limit.wholeNumber(in: 0...1_000) {
             case 0: "allow"
@@ -304,7 +305,7 @@ enum CronicleEvent {
         if let ofEvent, let ofRequest = draft.job.spec.duration("timeout") {
             draft.set("timeout", .string(DurationText.format(min(ofEvent, ofRequest))))
         }
-        draft.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
+        draft.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }  // 20 is the limit.
         draft.map("params.success_match", as: SpecPath.expectedBody)
         draft.markLost(
             ["params.error_match"],

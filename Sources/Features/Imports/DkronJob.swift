@@ -14,7 +14,6 @@ package enum DkronJob {
 
     /// The environment variable in which Dkron gives a command its job's name.
     static let nameVariable = "ENV_JOB_NAME"
-    /// Maps the HTTP executor's file settings to Rota's fields.
     static let tlsFiles = [
         "tlsRootCAsFile": "http.tls.authorities", "tlsCertificateFile": "http.tls.certificate",
         "tlsCertificateKeyFile": "http.tls.key",
@@ -36,7 +35,7 @@ package enum DkronJob {
         readSchedule(&draft)
         draft.pause(if: draft["disabled"]?.isOn == true, by: "disabled")
         draft.map(retries: "retries")
-        draft.set("overlap", "allow")
+        draft.set("overlap", "allow")  // Dkron's default, which `concurrency` may replace.
         draft.map("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
         readTags(&draft)
         draft.markLost(["owner_email"], .alerts, Translation.alerts)
@@ -165,6 +164,7 @@ package enum DkronJob {
         draft.map(config + "timeout", as: "timeout", Quantity.duration)
         draft.map(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
         draft.map(config + "payload", as: "shell.input") { payload in
+            // Spaces, line breaks and other control characters are removed before decoding.
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
                 throw Untranslatable("the payload must be Base64-encoded UTF-8 text")
@@ -194,7 +194,7 @@ package enum DkronJob {
             let headers = try CommandParser.mapping(lines.compactMap(\.string), by: ":")
             return headers.isEmpty ? .null : .object(headers.mapValues(Value.escapingBraces))
         }
-        draft.set("timeout", "30s")
+        draft.set("timeout", "30s")  // Dkron's default, which the next line may replace.
         draft.map(seconds: config + "timeout", as: "timeout")
         draft.map(config + "expectCode", as: "http.expect") { codes in
             .array((codes.scalar ?? "").split(separator: ",").map { .of(Int($0.trimmed) ?? 0) })

@@ -15,7 +15,6 @@ package enum ImportKind: String, CaseIterable, Sendable {
     }
 
     package struct Options: Sendable {
-        /// A prefix for every job name.
         package var prefix = ""
         /// The time zone for schedules that do not specify one.
         package var zone: String?
@@ -129,10 +128,11 @@ package enum ImportKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// The objects in JSON, JSON Lines or YAML text, unwrapped from lists and response envelopes.
+    /// The objects in text tried as JSON Lines, JSON, then YAML; unwraps lists and envelopes.
     private static func rows(in text: String) throws(Untranslatable) -> [Value] {
         func unwrapped(_ value: Value) -> [Value] {
             if let items = value.array { return items.flatMap(unwrapped) }
+            // An object with a name or an id is a row itself, and never an envelope.
             let isNamed = (value["metadata"]?["name"] ?? value["name"] ?? value["id"]) != nil
             let inner = isNamed ? [] : ["items", "rows", "data", "content", "event"]
             if let list = inner.lazy.compactMap({ value[$0] }).first(where: { $0.scalar == nil }) {
@@ -175,7 +175,7 @@ extension ImportedJob {
                 members[SpecPath.timeZone] ?? options.zone.map(Value.string)
         }
         accepted = options.accepted
-        // The user has chosen the nodes explicitly.
+        // If the selector applies, the user has chosen the nodes, which accepts that difference.
         if members["where"] == nil, options.selector != nil { accepted.insert(.nodes) }
         members["where"] = members["where"] ?? options.selector
         members["labels"] = .of(spec.texts("labels") + [label])

@@ -4,7 +4,6 @@ package import Vocabulary
 
 /// A translated job, with the outcome of every non-empty source field.
 package struct ImportedJob: Equatable, Sendable {
-    /// The outcome of translating one field.
     package enum FieldOutcome: Equatable, Sendable {
         /// The field was translated into this manifest field.
         case imported(String)

@@ -81,6 +81,7 @@ extension KubernetesCronJob {
             case nil: 0
             }
         draft.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
+        // Nothing is lost if the policy has one rule, whose conditions are all disruptions.
         if rules.count == 1, let rule, !rule.disruptions.contains(false) {
             draft.markMapped(path, to: SpecPath.nodeLoss)
         } else {

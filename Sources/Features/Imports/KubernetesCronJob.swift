@@ -68,7 +68,7 @@ enum KubernetesCronJob {
         )
         draft.map("spec.schedule", as: "schedule") { .string(try GoSchedule.text($0.scalar ?? "")) }
         draft.map("spec.timeZone", as: SpecPath.timeZone)
-        draft.set("overlap", "allow")
+        draft.set("overlap", "allow")  // This is the default in Kubernetes.
         draft.map(
             "spec.concurrencyPolicy",
             as: "overlap",
@@ -106,6 +106,7 @@ enum KubernetesCronJob {
         draft.markMapped(job + "parallelism", to: "shards")
         let atOnce = draft[job + "parallelism"]?.integer ?? 1
         let completions = draft[job + "completions"].map { $0.integer ?? 1 }
+        // Rota starts all shards at once, or a single run if `completions` is not given.
         let differs = if let completions { atOnce < completions } else { atOnce != 1 }
         if differs {
             draft.markChanged(
@@ -171,6 +172,7 @@ enum KubernetesCronJob {
         }
         draft.refuse(command + [container + "workingDir"], naming: missing)
         guard !keepingImage else { return }
+        // Find the variables that the command expects, but that the CronJob does not define.
         let unset = Set(command.flatMap(draft.texts).flatMap { VariableUses(in: $0).inherited })
             .subtracting(missing.kept).subtracting(missing.names)
         draft.markChanged(
@@ -181,9 +183,7 @@ enum KubernetesCronJob {
         )
     }
 
-    /// Translates the variables with literal values, and returns those that cannot be imported.
-    ///
-    /// For duplicate names, the last one wins.
+    /// Imports the variables with literal values (the last of a name wins), and returns the others.
     private static func readVariables(
         _ draft: inout Translation,
         _ expansion: inout KubernetesExpansion,

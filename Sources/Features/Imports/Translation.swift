@@ -123,7 +123,7 @@ struct Translation {
 
     /// Records a difference for each of `paths` that is present and not zero or off.
     mutating func markLost(ifOn paths: [String], _ kind: Difference, _ how: String) {
-        markLost(paths, kind, how)
+        markLost(paths, kind, how)  // The next line overwrites those that are off.
         ignore(paths.filter { self[$0]?.isOff == true }, "this setting is turned off")
     }
 

@@ -110,7 +110,7 @@ package enum XXLJob {
         draft.map("executorHandler", as: "executor.handler")
         draft.map("executorParam", as: "executor.param")
         draft.pause(if: draft["triggerStatus"]?.scalar == "0", by: "triggerStatus")
-        draft.set("misfire", "skip")
+        draft.set("misfire", "skip")  // The default, which `map` replaces if the field is set.
         draft.map(
             "misfireStrategy",
             as: "misfire",
@@ -180,7 +180,7 @@ package enum XXLJob {
     /// Converts a Quartz cron expression, using weekday names because Quartz counts Sunday as 1.
     static func schedule(ofQuartz text: String) throws(Untranslatable) -> String {
         var fields = text.split(whereSeparator: \.isWhitespace).map {
-            ($0.first == "/" ? "*" : "") + String($0)
+            ($0.first == "/" ? "*" : "") + String($0)  // A bare step `/N` becomes `*/N`.
         }
         guard (6...7).contains(fields.count) else {
             throw Untranslatable(.string(text), write: "six or seven fields, seconds first")

@@ -65,6 +65,7 @@ extension AlertMachine {
             for check in failures {
                 if hasStopped, !check.mattersAfterStop(isEphemeral: isEphemeral) { continue }
                 if check.mayBeGossiped, listed.contains(name) { continue }
+                // One reason per check is enough, unless its failures have separate causes.
                 let isFirstOfName = checkNames.insert(check.name).inserted
                 if isFirstOfName || check.isIndependent { reasons.append(check.reason) }
             }
@@ -127,7 +128,7 @@ extension AlertMachine {
         guard let incident = incidents[id], incident.closed == nil else { return }
         guard case .job(let uid, let isPaused, let ended) = subject, incident.job.isNil(or: uid)
         else {
-            // A run can outlive its job.
+            // The job is gone or has been recreated, but a run can outlive its job.
             if incident.topic.kind == .overdue, incident[.run] != nil { return }
             return close(incident.topic, as: .deleted, at: now)
         }

@@ -53,7 +53,6 @@ struct Committer {
     private var stored: [UInt8]?
     private var open: Commit?
 
-    /// Resumes from the `stored` record.
     init(after stored: [UInt8]?) {
         record = NotifierRecord(stored)
         self.stored = stored
@@ -85,8 +84,8 @@ struct Committer {
     mutating func handle(_ result: CommitResult, at now: Instant) -> Progress {
         guard let commit = open else { return .done }
         switch result {
-        case .done: break
-        // The record may be from this very commit, if its response was lost.
+        case .done: break  // The success is handled after the switch.
+        // A record equal to this commit's means that it succeeded, but its response was lost.
         case .changed(let record): if record != commit.record { return .deposed }
         case .failed(let error):
             guard case .tooLarge = error, commit.size > Self.smallChange else {

@@ -76,7 +76,6 @@ package struct FactFinder: Sendable {
         return try await lastEnds(of: uids)
     }
 
-    /// Returns the latest finished run of each job in `uids`.
     package func lastEnds(of uids: [UID]) async throws(StoreError) -> [RunRecord] {
         let recent = try await recentRuns(of: uids)
         return uids.compactMap { recent[$0]?.first { !$0.state.isOpen } }
@@ -91,6 +90,7 @@ package struct FactFinder: Sendable {
         var following = try await store.waitingRepetitions(of: failing.sorted()).map(\.key)
         let recent = try await recentRuns(of: Array(Set(runs.map(\.key.job))))
         following += recent.values.joined().map(\.key)
+        // The highest attempt number that is known for each scheduled time and shard.
         let attempts = Dictionary(following.map { ($0.firstAttempt, $0.attempt) }) { max($0, $1) }
         let steps = try await steps(of: runs.filter(\.cause.isShard).map(\.key))
         var known: KnownJobs = [:]

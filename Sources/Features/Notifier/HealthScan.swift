@@ -35,7 +35,7 @@ struct HealthScan {
     /// When each job with a waiting start was last seen to have a node, if that was recently.
     private var lastHadNode: [UID: Instant] = [:]
 
-    /// The jobs for which a clock has written times ahead, with the latest such time.
+    /// The jobs for which a fast clock has stored future times, with the latest such time.
     private var ahead: [ObjectKey: Instant] = [:]
     /// The jobs in `ahead` that were seen during this pass over all jobs.
     private var seenAhead: Set<ObjectKey> = []
@@ -48,7 +48,7 @@ struct HealthScan {
         overdue = OverdueWatch(timings)
     }
 
-    /// Returns the next page of open incidents to check.
+    /// Returns the next page of open incidents to check, and advances past it.
     mutating func nextIncidents(among alerts: AlertMachine) -> [Incident] {
         let ids = alerts.open.values.filter { id in lastIncident.map { id > $0 } ?? true }
             .sorted().prefix(Self.pageSize)
@@ -199,7 +199,8 @@ struct HealthScan {
             if wait != nil || !isUnresolved {
                 lapsed.remove(topic)
             } else if job.isPaused || lapsed.contains(topic) {
-                // The start is no longer waiting, but never began.
+                // The start no longer waits, but never began. Unless the job is paused, this is
+                // the second scan to find that; see `lapsed`.
                 alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
             } else {
                 lapsed.insert(topic)

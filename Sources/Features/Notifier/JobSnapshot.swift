@@ -38,7 +38,6 @@ package struct JobSnapshot: Sendable {
     /// How the job's timers have fared since their problem was last seen, if it is over.
     var timersAfterProblem = TimerIncident.Outcome.succeeded
 
-    /// A job that cannot be read.
     package init(unreadable record: ObjectRecord) {
         key = record.key
         uid = record.uid

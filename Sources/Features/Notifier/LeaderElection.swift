@@ -33,14 +33,13 @@ struct LeaderElection {
     private static let takeoverDelay = Duration.seconds(3)
 
     private let me: NodeName
-    /// The top-ranked live nodes.
     private var topRanked: [Member] = []
     private var nodes: [Member] = []
     /// The last known leader, as long as it is alive and able to report store outages.
     private var holder: Member?
     /// The node that reports store outages while no ``holder`` is known.
     private var deputy: NodeName?
-    /// Whether the first node by hash and clock skew is a 0.2.0 node, which then reports outages.
+    /// Whether the top node, ignoring fitness, runs release 0.2.0 and so reports outages itself.
     private var isTopNodeLegacy = false
     private var unfitness = 0
     /// Whether the leader's record named this node at the last poll.
@@ -98,7 +97,7 @@ struct LeaderElection {
     /// Resets the leader timeout after a failed read, when an unchanged record proves nothing.
     mutating func resetTimeout() { seen = nil }
 
-    /// Whether to take `leadership` because it is this node's, is vacant, or its holder timed out.
+    /// Records a poll, and returns whether to lead: if already named, or after a vacancy or stall.
     mutating func shouldAcquire(
         _ leadership: Leadership,
         at now: MonotonicInstant,
@@ -140,6 +139,7 @@ struct LeaderElection {
         return topRanked.contains { node in
             guard node.name != me else { return false }
             if node.unfitness < unfitness { return true }
+            // A fit node qualifies if one of the failing channels has not failed there too.
             return node.unfitness == 0
                 && failing.contains { !record.hasHostFailure(node.name, at: $0, at: now) }
         }

@@ -25,7 +25,6 @@ package protocol SendingHost: Sendable {
     func output(of run: RunRecord, limit: Int) async -> String
 }
 
-/// The services that the notifier needs from its node.
 package protocol NotifierHost: SendingHost {
     /// Applies the store's latest changes to the local copy of the job list.
     var tailer: StoreTailer { get }
@@ -77,6 +76,7 @@ extension SendingHost {
     /// Fetches a run's log tail with a timeout, so a hung node cannot delay the alert about it.
     private func lastOutput(of id: RunID) async -> String {
         let (results, continuation) = AsyncStream.makeStream(of: String.self)
+        // The read races with the timeout; if the stream ends without a value, the text is empty.
         let tasks = [
             Task {
                 guard let run = await ifAvailable({ try await store.anyRun(id) }) else {

@@ -185,7 +185,7 @@ package struct NotifierMachine {
     }
 
     private mutating func updateStoreAlarm(at now: Moment) {
-        // The outage lasts until the calls that failed succeed, and not only the notifier's own.
+        // Once it has begun, an outage lasts while any of this node's store calls still fails.
         let lasting =
             isStoreFailing ? storeError.map { Reasons.incidents.storeRefusesWrites(me, $0) } : nil
         let failure = health.failure(of: me) ?? lasting
@@ -288,6 +288,7 @@ package struct NotifierMachine {
         if phase == .loading { return startRead(.load) }
         // Until the first round loads the rules, every channel would appear deleted.
         if leaderTerm?.hasInput == false { return readRound(at: now) }
+        // Reading and sending take turns, so that neither starves the other.
         if isRoundDue(at: now), !hasReadRound { return readRound(at: now) }
         let isHeartbeatDue = hasReadRound && now.monotonic >= nextHeartbeat
         hasReadRound = false
@@ -302,7 +303,7 @@ package struct NotifierMachine {
     private mutating func step(at now: Moment) -> Bool {
         let leaves = isLeaving(at: now)
         leaderTerm?.step(mayStart: !leaves, at: now.wall)
-        // Ask again, since the step may have cleared the channel failures that made it leave.
+        // Hand over only if nothing is being sent, and the reason to leave outlasted the step.
         guard leaves, isLeaving(at: now), leaderTerm?.outbox.isSending == false else {
             return leaderTerm?.committer.pending.hasWrites == true
                 || leaderTerm?.deliveries.isEmpty == false

@@ -68,7 +68,7 @@ actor NotifierReader {
         } else {
             let batch = try await currentStateBatch(request)
             input.batches = [batch]
-            // No loss is reported on the very first read, or after a restore changed the epoch.
+            // Events were lost only if the epoch is the same: not on a first read or a restore.
             input.hasLostEvents =
                 request.checkpoint.position?.epoch == batch.checkpoint.position?.epoch
         }
@@ -85,7 +85,7 @@ actor NotifierReader {
                     at: SystemClock.wall
                 )
                 (input.failedChecks, input.listedProblems) = (reports.checks, reports.problems)
-                var scanReader = scanReader
+                var scanReader = scanReader  // A copy, which can be mutated across an `await`.
                 input.snapshot = try await scanReader.snapshot(
                     of: incidents,
                     watching: request.watched

@@ -56,6 +56,7 @@ struct NotifierTerm {
         alerts = AlertMachine(recoveredState.incidents)
         alerts.refreshInterval = timings.alertRefresh
         outbox.load(recoveredState)
+        // Retry at once on the channels that failed only because of earlier notifiers' hosts.
         outbox.retryNow(at: now) { [record = committer.record] in
             record.hasFailedOnlyElsewhere(at: $0, at: now)
         }
@@ -143,7 +144,7 @@ struct NotifierTerm {
             for fact in batch.facts { alerts.apply(fact) }
             checkpoint = batch.checkpoint
         }
-        return batches.count < RoundInput.batchLimit
+        return batches.count < RoundInput.batchLimit  // A full read may have left events.
     }
 
     /// Saves a request's result for the next step.
@@ -162,7 +163,7 @@ struct NotifierTerm {
     mutating func step(mayStart: Bool, at now: Instant) {
         deliveries += outbox.step(alerts.rules, mayStart: mayStart, at: now)
         failingChannels = failingChannels.filter(outbox.hasMessages)
-        let former = alerts.changed.count
+        let former = alerts.changed.count  // An incident that changes needs another round.
         for report in exchange(&outbox.reports, with: []) { alerts.apply(report, at: now) }
         if alerts.changed.count > former { hasMore = true }
         committer.record.sendRates = outbox.sendRates

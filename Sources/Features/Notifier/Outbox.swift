@@ -143,7 +143,7 @@ struct Outbox {
         guard let rejection = rejection(to: message) else {
             recordState(self[message.channelKey].add(message))
             backlog.add(message)
-            return [.put(MessageKeys.outbox + message.id, [1])]
+            return [.put(MessageKeys.outbox + message.id, [1])]  // Only the key is ever read.
         }
         var refused = message
         refused.state = .refused
@@ -271,7 +271,7 @@ struct Outbox {
 }
 
 extension Message {
-    /// The attempts after which a channel counts as failing, by what has failed.
+    /// The attempts until a channel counts as failing; `heldUp` applies if a node was too slow.
     private static let toleratedTries = (alert: 3, other: 5, heldUp: 10)
 
     /// Whether the failure is more than a transient error, a host fault or a mailing's bad address.

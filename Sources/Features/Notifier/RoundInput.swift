@@ -23,7 +23,7 @@ package struct RoundRequest: Sendable {
     package let watched: Set<ObjectKey>
     /// The incidents whose subjects to check, or `nil` if the round has no scan.
     package let scanned: [Incident]?
-    /// Whether to read silences even without policies, since an acknowledgement closes an incident.
+    /// Whether to read silences even without policies, to see if lost events were acknowledged.
     var awaitsAcknowledgement = false
 }
 
@@ -97,7 +97,6 @@ package struct ScanSnapshot: Sendable {
     package var failures: [RunEnd] = []
     /// Recent successful runs of timers, which have no events, for the processes that they left.
     package var timerEnds: [RunEnd] = []
-    /// The jobs examined in this scan.
     package var jobs: [JobSnapshot] = []
     /// Whether this scan completes a round over all jobs.
     package var isRoundOver = true

@@ -48,7 +48,7 @@ package struct RunMessages: Sendable {
                 let needsResend = ended.contains {
                     $0.state == .withdrawn && $0.needsResend(in: values["run"] ?? "")
                 }
-                let isOver = ended.count == ids.count && !needsResend
+                let isOver = ended.count == ids.count && !needsResend  // Otherwise, post again.
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let validationError as ValidationError {
                 return (false, "nothing was sent: " + validationError.detail)
@@ -81,6 +81,7 @@ package struct RunMessages: Sendable {
                 if output == nil { output = await host.output(of: run, limit: 128 << 10) }
                 guard let output, !output.isEmpty else { return }
                 let shell: ShellTask? = if case .shell(let task) = job.task { task } else { nil }
+                // The subject has the shell command or, for a script or other task, the job name.
                 let command = shell?.script == nil ? shell?.arguments.last : nil
                 var document = MessageDocument(
                     title:

@@ -26,7 +26,6 @@ struct ScanReader: Sendable {
     private let facts: FactFinder
     private var lastJob: ObjectKey?
     private var lastRun: RunID?
-    /// How many open runs the present round has seen.
     private var runsInRound = 0
     private var upcoming = UpcomingTimes()
     /// The revision up to which edits of the job list have been read.
@@ -60,7 +59,8 @@ struct ScanReader: Sendable {
 
     /// Reads the data for one scan, and advances to the next page of jobs and open runs.
     ///
-    /// It also checks the subjects of `incidents`. `watched` are the jobs that have an incident.
+    /// Besides the page, it covers jobs with overdue work or timer problems, and the subjects of
+    /// `incidents`. `watched` are the jobs that have an incident.
     mutating func snapshot(
         of incidents: [Incident],
         watching watched: Set<ObjectKey>
@@ -141,7 +141,7 @@ struct ScanReader: Sendable {
         return records
     }
 
-    /// Gives each of `jobs` the problem of its timers, or what has become of their former one.
+    /// Sets each job's timer problem or, if only its incident remains, the timers' later outcome.
     private func addTimers(
         _ problems: [ObjectKey: TimerIncident],
         of incidents: [Incident],
@@ -188,7 +188,7 @@ struct ScanReader: Sendable {
             guard !due.isEmpty else { break }
             let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
             for entry in due {
-                // A time beyond the cursor is undecided. A job that has no cursor is not behind.
+                // Take a job whose recheck is due, or whose cursor (if any) is before its time.
                 if !entry.isScheduled || (cursors[entry.uid] ?? .endOfTime) < entry.time {
                     behind.append(entry.job)
                 } else {

@@ -64,7 +64,7 @@ package struct TimerIncident: Equatable, Sendable {
         let late = timers.oldest[.waiting].flatMap {
             lateSince(rateLimitedUntil) == nil ? nil : lateSince($0)
         }
-        let failing = retried?.firstDueTime.flatMap(lateSince)
+        let failing = retried?.firstDueTime.flatMap(lateSince)  // Retried for too long.
         // The job was paused automatically, because its app no longer declares it.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
         let stranded = timers.oldest[.waiting].flatMap {
@@ -102,7 +102,6 @@ extension TimerIncident {
         return Set(failing.filter { share.take(for: jobs[$0]?.name?.tenant ?? "") })
     }
 
-    /// Returns the timer problems of the jobs in `summary`.
     package static func all(
         in summary: TimerSummary,
         of tenant: String? = nil,

@@ -20,7 +20,7 @@ package struct OfferMachine: Sendable {
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
-        /// The number of entries that the worker counts as in ``WorkerTableUsage``.
+        /// The number of entries that are allocated for this worker in ``WorkerTableUsage``.
         var tableUsage = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
         var capacity: Int?
@@ -184,7 +184,7 @@ package struct OfferMachine: Sendable {
         waiting.append(run)
     }
 
-    /// Removes the offer of a run that has started or ended.
+    /// Removes the offer of a run that has started or ended; `step` drops it from `waiting`.
     package mutating func remove(_ run: RunID) { offers[run] = nil }
 
     /// Ends the polls, offers and workers whose time is up.
@@ -198,6 +198,7 @@ package struct OfferMachine: Sendable {
                 tableUsage.allocate(-worker.tableUsage, for: id.app)
             }
         }
+        // An expired offer is queued again; a run that waited in vain for a poll is given back.
         for (run, var offer) in offers.filter({ $1.until <= now }).sorted(by: { $0.key < $1.key }) {
             guard let holder = offer.holder.take() else {
                 offers[run] = nil
@@ -264,7 +265,7 @@ package struct OfferMachine: Sendable {
         return tableUsage.refusal(of: needed - allocated, for: poll.worker.app)
     }
 
-    /// Whether `poll` is from a busy worker of 0.2.0, which would move its reports too if refused.
+    /// Whether `poll` is from a busy worker of 0.2.0; a refusal would divert its reports as well.
     private func isBusyLegacyWorker(_ poll: WorkPoll) -> Bool {
         poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
     }
@@ -318,7 +319,6 @@ package struct OfferMachine: Sendable {
         )
     }
 
-    /// Whether `worker` let its offer of `run` expire.
     package func isTooLate(_ worker: WorkerID, for run: RunID) -> Bool {
         offers[run]?.expiredFor.contains(worker) == true
     }

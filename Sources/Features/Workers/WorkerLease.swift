@@ -12,7 +12,6 @@ package struct WorkerLease: Sendable {
     /// How long after the end of its lease a worker has to cancel the handler.
     package static let cancelMargin = Duration.milliseconds(500)
 
-    /// How a run has ended.
     package struct End: Equatable, Sendable {
         package let state: RunState
         package let reason: Reason?
@@ -98,7 +97,7 @@ package struct WorkerLease: Sendable {
         granting length: Duration = maxLength,
         at now: MonotonicInstant
     ) -> Outcome {
-        // An end counts for as long as the run is open, since the report may have waited unread.
+        // After the deadline only an end is accepted, since its report may have waited unread.
         guard worker.app == app, item.fence == fence, now < deadline || end(of: item, worker) != nil
         else { return Outcome() }
         // `.started` asks for permission to begin; an inherited run needs a worker that has begun.
@@ -121,7 +120,7 @@ package struct WorkerLease: Sendable {
     }
 
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
-        // A failure may be the effect of the cancellation. An inherited run is never given back.
+        // A run is lost if cancelling may have made it fail, or if it is inherited and was stopped.
         let isFailureInDoubt = item.state == .failed && hasSentCancellation && !item.isBeforeCancel
         let isCancelled = isFailureInDoubt || (item.isCancelledByStop && isInherited)
         guard isCancelled else { return Self.end(of: item, from: worker) }

@@ -51,7 +51,7 @@ package struct WorkPoll: Sendable {
 }
 
 extension WorkPoll {
-    /// The longest that the response to a report waits for offers, since it also lets runs begin.
+    /// How long a report waits for offers; it is short because runs await the response to begin.
     package static let longestWaitInReport = Duration.milliseconds(20)
 
     /// Decodes the poll that `report` carries in its field `poll`; `nil` if it has none.
@@ -69,7 +69,6 @@ package struct WorkReport: Sendable {
         case started, running, succeeded, skipped, failed, cancelled
     }
 
-    /// The status of one run.
     package struct Item: Sendable {
         package let run: RunID
         package let fence: FencingToken
@@ -176,6 +175,7 @@ package struct WorkResponse: Sendable {
         guard let entries = other?["runs"]?.object else { return }
         runs.merge(entries) { $1 }
         for (run, entry) in entries where entry["go"] == true {
+            // An entry without a lease of its own has the overall lease of its response.
             grant(.milliseconds((entry["lease_ms"] ?? other?["lease_ms"])?.integer ?? 0), to: run)
         }
     }
@@ -186,7 +186,7 @@ package struct WorkResponse: Sendable {
         lease = min(lease, length)
     }
 
-    /// The encoded response, which lists longer leases so those runs are not cancelled early.
+    /// The encoded response; a run with a longer lease gets its own, so it is not cancelled early.
     package var value: Value {
         var runs = runs
         for (run, own) in leases where own > lease {

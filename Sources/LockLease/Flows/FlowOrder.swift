@@ -57,7 +57,6 @@ package enum FlowOrder: Equatable, Sendable {
         package let scheduledTime: Instant
         /// The state to record, which must be a successful one.
         package let state: RunState
-        /// The id for the new run record.
         package let run: RunID
         package let author: String
         package var reason = ""
@@ -81,7 +80,6 @@ package enum FlowOrder: Equatable, Sendable {
     }
 }
 
-/// The result of a ``FlowOrder``.
 package struct FlowOutcome: Equatable, Sendable {
     /// Why nothing was done.
     package enum Refusal: Equatable, Sendable {

@@ -68,7 +68,7 @@ extension FlowStep {
     /// In the list of all shards' values, the user's value replaces that of the first failed shard.
     mutating func replaceResults(manual given: [String: String]) {
         guard let firstFailed = shards.failed.min() else {
-            shards = StepShards()
+            shards = StepShards()  // No shard has failed, so all results are replaced.
             dropped = [:]
             results = given
             return

@@ -64,7 +64,6 @@ package struct FlowStep: Equatable, Sendable {
         return end
     }
 
-    /// Whether the step holds no information.
     var isBlank: Bool { self == FlowStep() }
 
     /// Whether the step was skipped only because its job was paused.
@@ -221,7 +220,7 @@ extension FlowStep: StoredValue {
         }
         shards.lostByFailed = Set(try reader.texts())
         outdated = Set(try reader.texts())
-        guard !reader.isAtEnd else { return }
+        guard !reader.isAtEnd else { return }  // An older record may lack the last two fields.
         origin = try reader.flag() ? reader.chainOrigin() : nil
         lastRun = try reader.flag() ? RunID(reader.text()) : nil
     }

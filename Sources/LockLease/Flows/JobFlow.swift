@@ -122,7 +122,7 @@ extension JobFlow: StoredValue {
         }
         isSerial = try reader.flag()
         cooldown = reader.isAtEnd ? nil : try reader.duration()
-        if cooldown == .zero { cooldown = nil }
+        if cooldown == .zero { cooldown = nil }  // Zero is written in place of `nil`.
         site = reader.isAtEnd ? nil : PodSite(try reader.text())
         if !reader.isAtEnd { outageGrace = try reader.duration() }
     }

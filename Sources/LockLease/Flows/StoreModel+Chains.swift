@@ -1,5 +1,5 @@
 // Propagates a job's outcome to its downstream jobs within the same call. A follower is a job
-// started only by its upstream jobs.
+// started only by its upstream jobs. A step is the stored state of one scheduled time of a job.
 
 package import Vocabulary
 
@@ -11,7 +11,7 @@ extension StoreModel {
         let before = step
         if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime) }
         step.enter(.begun)
-        if !job.flow.isFollower { step.origin = nil }
+        if !job.flow.isFollower { step.origin = nil }  // Only a follower has an origin.
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
         step.resolveParameters(by: claimContext, at: key.scheduledTime)
@@ -167,7 +167,8 @@ extension StoreModel {
             for uid in job.flow.followers {
                 guard let follower = self.job(uid), follower.flow.isFollower else { continue }
                 var step = step(uid, time)
-                // After a restore, a step may be `begun` without any run or pending start.
+                // Work in progress is only marked as outdated. An unclaimed start is cancelled
+                // instead, and after a restore a `begun` step may have no work at all.
                 if step.phase == .begun, !cancelStart(step, of: uid, time),
                     isBusy(follower, at: time)
                 {
@@ -271,6 +272,7 @@ extension StoreModel {
     /// Starts the steps of `job` that were waiting only for this step of `other` to finish.
     private mutating func release(_ job: JobCursor, after other: JobCursor, _ time: Instant) {
         guard let need = job.flow.needs.first(where: { $0.job == other.uid }) else { return }
+        // Find the waiting steps by their timeouts, skipping those that have already expired.
         for timeout in pendingStarts(of: job.uid)
         where timeout.cause == .after && timeout.notBefore > now {
             let ownTime = timeout.key.scheduledTime

@@ -56,7 +56,7 @@ extension StoreModel {
         guard job.flow.cooldown != nil else { return }
         if case .manual = start.cause { return }
         if let end = cooldownEnd(of: job) { throw .cooldown(until: end) }
-        // Backfill pending starts are always older, and would starve the schedule for days.
+        // Backfills are older and would starve the schedule, so they alternate with other starts.
         if start.cause.isBackfill, cooldown(of: job).wasBackfill,
             pendingStarts(of: job.uid).contains(where: {
                 !$0.cause.isBackfill && $0.notBefore <= now
@@ -89,6 +89,7 @@ extension StoreModel {
         let later = pendingStarts(of: job.uid).filter {
             $0.notBefore > end && $0.cause != .after && !$0.cause.isShard
         }
+        // Without a cooldown or a start to move, the ledger need not be read.
         guard !later.isEmpty || job.flow.cooldown != nil else { return }
         let heldUntil = cooldown(of: job).heldUntil
         guard heldUntil > end else { return }  // No start was deferred beyond the new end.

@@ -52,7 +52,7 @@ extension Set<FlowDataKey> {
 }
 
 extension StoreModel {
-    /// Returns whether `fact` is loaded, and requests it if not.
+    /// Returns whether `fact` is loaded, as it always is in a whole store, and requests it if not.
     @discardableResult
     mutating func require(_ fact: FlowDataKey) -> Bool {
         isInFlow = true
@@ -64,8 +64,8 @@ extension StoreModel {
 
     /// Returns whether `job` has a flow: dependencies, shards, a pool or the like.
     ///
-    /// If so, the back end protects everything the call reads from concurrent changes, as for any
-    /// call that requests a fact.
+    /// If so, it requests the job's step index, because any request for a fact makes the back end
+    /// protect everything that the call reads from concurrent changes.
     @discardableResult
     mutating func enterFlow(of job: JobCursor) -> Bool {
         if job.policy.flow != nil { require(.ledger(StepIndex.key(job.uid))) }
@@ -130,7 +130,7 @@ extension StoreModel {
         var index = index(of: job) ?? StepIndex(horizon: now)
         ledger[FlowStep.key(job, time)] = step.bytes
         if let evicted = index.put(time, isFinished: step.isFinished) {
-            require(.ledger(FlowStep.key(job, evicted)))
+            require(.ledger(FlowStep.key(job, evicted)))  // Only a loaded key can be deleted.
             ledger[FlowStep.key(job, evicted)] = nil
         }
         ledger[StepIndex.key(job)] = index.bytes

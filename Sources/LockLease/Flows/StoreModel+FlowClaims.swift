@@ -17,6 +17,7 @@ extension StoreModel {
                 if cause.isShard || cause == .schedule { return true }
                 return countsAll && !cause.isBackfill
             }.count
+        // A serial chain that is still busy counts as an open run of its first job.
         if job.flow.isSerial, job.open == 0, busyTime(inChainOf: job) != nil { job.open = 1 }
         return job
     }
@@ -82,6 +83,7 @@ extension StoreModel {
     ) -> Bool {
         var step = step(job.uid, key.scheduledTime)
         if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime) }
+        // Only a step that is waiting, or has ended without a run (`passed`), can be held.
         guard step.phase == .waiting || step.phase == .passed else { return false }
         // A start with this cause is the timeout that `wait` queued, so the step gives up.
         guard cause != .after else {

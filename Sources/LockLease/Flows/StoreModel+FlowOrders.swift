@@ -42,7 +42,7 @@ extension StoreModel {
             facts = copy.facts  // Only the record of the data that the order needed is kept.
             return outcome
         }
-        // If nothing has changed, the flag must not make the next write announce pending starts.
+        // With no change, the flag from `require` must not make the next write announce starts.
         if outcome.jobs.isEmpty { isInFlow = false } else { countWrite(kills: true) }
         return outcome
     }
@@ -76,7 +76,7 @@ extension StoreModel {
         if let job = toRetry.first, let later = overtakingTime(of: step(job.uid, time), job, time) {
             return FlowOutcome(.overtaken(later))
         }
-        // The steps are read before the reset below, because `restart` needs their former state.
+        // All refusals precede the reset below, and `restart` needs the steps as they were before.
         var before = toRetry.map { step($0.uid, time) }
         var outcome = FlowOutcome(jobs: toRetry.map(\.name.name))
         outcome.caveats = zip(before, toRetry).flatMap { caveats(ofRetrying: $0, of: $1) }
@@ -150,6 +150,7 @@ extension StoreModel {
         let busy = chain.filter { isBusy($0, at: time) }
         guard let first = busy.first else { return [] }
         let isStandalone = step(first.uid, time).isStandalone
+        // Idle jobs are kept from starting first, and then the busy ones are stopped.
         for job in chain where !isStandalone && !busy.contains(job) {
             var step = step(job.uid, time)
             if step.state == .lost || !step.shards.failed.isEmpty {

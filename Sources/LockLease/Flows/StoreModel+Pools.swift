@@ -186,7 +186,7 @@ extension StoreModel {
             let edited = Instant(rfc3339: String(decoding: bytes, as: UTF8.self)),
             now.duration(to: edited) < PoolUsage.reservationTime
         {
-            // The edit time comes from a master's clock, and is ignored if it is far ahead.
+            // An edit may have freed slots. A master wrote its time, which is ignored if far ahead.
             use.freedAt = max(use.freedAt, edited)
         }
         guard free > use.countReservations(ahead, among: free, at: now) else {

@@ -6,7 +6,8 @@ internal import Vocabulary
 extension StoreModel {
     /// Queues the next attempt of a scheduled time, and makes downstream jobs wait for it again.
     ///
-    /// If that is not allowed, nothing changes and the outcome says why.
+    /// Nothing changes, and the outcome says why, if the time is in progress, has succeeded (unless
+    /// `order.scope` allows that), lacks its precondition, or conflicts with another in its chain.
     mutating func rerun(_ order: FlowOrder.Rerun) -> FlowOutcome {
         let time = order.scheduledTime
         let chain = chain(from: order.job)
@@ -34,6 +35,7 @@ extension StoreModel {
         if job.flow.isFollower, !step.isStandalone, isUnstarted, !step.meets(job.flow) {
             return FlowOutcome(.upstreamNotMet)
         }
+        // In these cases all shards run again; otherwise the successful ones are kept.
         if hasSucceeded || order.scope == .always { step.shards = StepShards() }
         if let busy = blockingTime(of: job, time, evenAsFirst: step.shards.count > 0) {
             return FlowOutcome(.chainBusy(busy))

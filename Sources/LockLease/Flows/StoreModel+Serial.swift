@@ -80,6 +80,7 @@ extension StoreModel {
     mutating func awaitedChainTime(_ start: PendingStart, of job: JobCursor) -> Instant? {
         guard !job.flow.isFollower, !start.cause.isFurtherAttempt else { return nil }
         let time = start.key.scheduledTime
+        // A chain is serial by its own setting, or for a time that belongs to a serial backfill.
         var isSerial = job.flow.isSerial
         if start.cause == .after {
             let step = step(job.uid, time)
@@ -103,7 +104,6 @@ extension StoreModel {
     /// The oldest scheduled time that is running or about to continue in the chain of `first`.
     ///
     /// This is derived from runs and pending starts, not from a counter, so nothing can leak.
-    ///
     /// A chain that is not serial may never be idle, so its times after `regularThrough` count only
     /// if they belong to a serial backfill.
     mutating func busyTime(

@@ -15,12 +15,10 @@ package final class HistoryWitness: Sendable {
     }
 
     private struct State {
-        /// How many requests one generation holds.
         private static let generationSize = 5_000
 
         /// The furthest point that the store is known to have reached.
         var seen: HistoryCheckpoint?
-        /// The number of times the store's history has been checked.
         var checkCount = 0
         /// Why the store is refused, until an operator accepts it and so begins a new epoch.
         var refusal: StoreError?
@@ -58,7 +56,6 @@ package final class HistoryWitness: Sendable {
         state = Mutex(State(seen: seen))
     }
 
-    /// Creates an in-memory witness that starts from the checkpoint `seen`.
     package init(seen: HistoryCheckpoint?) {
         log = nil
         path = nil
@@ -120,6 +117,7 @@ package final class HistoryWitness: Sendable {
         since view: View,
         after writes: Int64 = 0
     ) throws(StoreError) {
+        // The target of a move has a ticket as its store id until it is activated.
         guard MoveTicket(found.storeID) == nil else { throw .unfinishedMove }
         do throws(StoreError) {
             // The request's own write must not mask a lost one.

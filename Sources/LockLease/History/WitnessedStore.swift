@@ -279,6 +279,7 @@ extension WitnessedStore {
         {
             try await $0.claim(session, id: id, items: items)
         }
+        // A won claim is a write; count it, so that a store that loses it is detected.
         if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
         return outcomes
     }

@@ -31,7 +31,6 @@ package struct AuditEntry: Equatable, Sendable {
     package let source: AuditSource
     /// Noun and verb, as in `job.pause`.
     package let action: String
-    /// The name of the action's target.
     package let subject: String
     package let tenant: String
     package let at: Instant
@@ -101,7 +100,7 @@ extension AuditEntry: StoredValue {
 extension LeaseStore {
     /// The newest entries numbered between `after` and `before`, newest first.
     ///
-    /// An entry never appears later than one with a higher number.
+    /// Numbers are in commit order, so a caller that continues `after` the newest misses no entry.
     package func audit(
         after: Int64 = 0,
         before: Int64 = .max,
@@ -117,7 +116,6 @@ extension LeaseStore {
         }
     }
 
-    /// Removes the entries from before `oldest`.
     package func pruneAudit(before oldest: Instant) async throws(StoreError) {
         var range = LedgerRange(under: AuditEntry.prefix)
         range.after = AuditEntry.key(AuditEntry.firstNumber(at: oldest))

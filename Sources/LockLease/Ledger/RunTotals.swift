@@ -51,7 +51,6 @@ package struct RunTotals: Equatable, Sendable, StoreEncodable {
         "totals/\(day)/\(tenant)" + (job.map { ":\($0)" } ?? "")
     }
 
-    /// The UTC day that contains `moment`.
     package static func day(of moment: Instant) -> CivilDate {
         CivilDate(daysSinceEpoch: moment.unixSeconds.floorDivided(by: 86_400))
     }
@@ -79,7 +78,7 @@ package struct RunTotals: Equatable, Sendable, StoreEncodable {
             if run.state == .succeeded { successes.add(length) }
             if RunState.failures.contains(run.state) { failures &+= 1 }
             guard !run.ending.replacesLoss else {
-                // The run has been counted as lost, possibly on an earlier day.
+                // Undo the failure that was counted when the run was lost, possibly on another day.
                 failures = max(0, failures - 1)
                 return
             }

@@ -164,10 +164,10 @@ package struct StoreMove {
             if let position, position.epoch == epoch { waiting.append((reader, position)) }
         }
         waiting.sort { $0.position < $1.position }
-        var copied = waiting.first?.position
+        var copied = waiting.first?.position  // Copying begins after the slowest reader.
         while let position = copied {
             let batch = try source.event(after: position)
-            // A reader that has yet to read this batch resumes at the target's present head.
+            // Before writing the batch, point the readers that need it next at the target's head.
             while let first = waiting.first {
                 if let batch, first.position >= batch.position { break }
                 let reader = waiting.removeFirst().reader

@@ -91,7 +91,7 @@ extension StoreModel {
         var proofs = skips.filter { $0.reason != .history }[...]
         for time in order.scheduledTimes {
             while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
-            let isSkipped = proofs.first.map { $0.from < time } ?? false
+            let isSkipped = proofs.first.map { $0.from < time } ?? false  // `from` is exclusive.
             // Even a run that never began counts as having run, unless a skip covers its time.
             let hasRecordWithoutSkip = attempts[time] != nil && !isSkipped
             if inProgress.contains(time) {

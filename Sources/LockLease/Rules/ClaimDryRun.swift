@@ -17,6 +17,8 @@ package struct ClaimQuery: Equatable, Sendable {
     }
 
     /// SQL that narrows `condition` on the table of pending starts to those of a dry run.
+    ///
+    /// Shards (cause `part`) are limited separately for each node (`detail`) and scheduled time.
     package static func firstStarts(where condition: String) -> String {
         """
         id IN (SELECT id FROM (
@@ -63,7 +65,6 @@ package struct ClaimDryRun: Equatable, Sendable {
         }
     }
 
-    /// The slots of a pool.
     package struct Pool: Equatable, Sendable {
         package let limit: Int
         package let used: Int
@@ -147,7 +148,7 @@ extension StoreModel {
         return result
     }
 
-    /// Applies `rule` to a copy, and keeps only which data it has asked for.
+    /// Tries `rule` on a copy, keeping only which data it asked for and which pools were full.
     private mutating func refusal(
         _ rule: (inout Self) throws(ClaimRefusal) -> Void
     ) -> ClaimRefusal? {

@@ -209,6 +209,6 @@ extension Grant {
     package init(_ stored: StoredRun, fence: FencingToken, digest: Digest) {
         let run = stored.record
         self.init(run: run.id, key: run.key, cause: run.cause, fence: fence, digest: digest)
-        freeAttempts = run.key.attempt - 1 - stored.lineage.retries
+        freeAttempts = run.key.attempt - 1 - stored.lineage.retries  // These used up no retry.
     }
 }

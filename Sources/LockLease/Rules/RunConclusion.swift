@@ -50,7 +50,7 @@ struct RunConclusion: Equatable {
         awaitsOwnBuild = facts.isOnOlderBuild && report.ending.isPayloadUnreadable
         guard !awaitsOwnBuild, !report.isFinal else { return }
         let lineage = facts.lineage
-        let restart = Attempt(cause: .nodeLoss(of: report.run), lineage: lineage)
+        let restart = Attempt(cause: .nodeLoss(of: report.run), lineage: lineage)  // Uses no retry.
         let retry = lineage.retry(of: report.run, under: policy)
         let repetition = lineage.repetition(of: report.run, under: policy)
         switch report.kind {

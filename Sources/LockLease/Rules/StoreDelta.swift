@@ -26,7 +26,7 @@ package struct StoreDelta: Equatable {
     package let cursors: Changes<UID, JobCursor>
     /// Skips that were added or written anew.
     package let skips: [Skip]
-    /// The ranges in which all skips that end there were removed.
+    /// Ranges of scheduled times; every skip of the job that ends within one was removed.
     package let removedSkips: [Reopening.Removal]
     package let runs: Changes<RunID, StoredRun>
     package let pendingStarts: Changes<PendingStartID, StoredStart>
@@ -80,7 +80,7 @@ package struct StoreDelta: Equatable {
         }
         for id in timers.put.map(\.key) + timers.removed {
             guard let state = before.timers[id]?.state else { continue }
-            counts[id.job, default: zeros][Int(state.code)] -= 1
+            counts[id.job, default: zeros][Int(state.code)] -= 1  // It leaves its former state.
         }
         return counts.sorted { $0.key < $1.key }.flatMap { job, changes in
             TimerState.allCases.map { (job, $0, changes[Int($0.code)]) }.filter { $2 != 0 }

@@ -351,6 +351,7 @@ extension StoreModel {
         if start.cause.isShard { haltShards(of: job, start.key.scheduledTime) }
         withdraw(start)
         if start.cause.isOfSchedule {
+            // `author` is `nil` for members before 0.5.0, which cannot read `cancelled`.
             let reason: SkipReason = author == nil ? .overlap : .cancelled
             var skip = SkipRange.single(start.key.scheduledTime, because: reason)
             skip.author = author

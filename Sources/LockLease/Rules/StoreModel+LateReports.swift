@@ -8,7 +8,7 @@ internal import Vocabulary
 extension RunEnding {
     /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
-        // Amend runs lost with their node or worker, not in a restore. Old records lack `details`.
+        // These codes mean a loss with the node, not in a restore. Old records lack `details`.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason else { return nil }
         // The report is late if the run was lost for silence, and the silent party now reports.
@@ -51,7 +51,8 @@ extension StoreModel {
         facts?.subject = key.job
         guard require(.work(key.job)), jobs[key.job] != nil else { return nil }
         runs[id]?.record.ending = ending
-        // A run that stays lost need not end again, unless that gives it another attempt.
+        // A report of `lost` reopens the run only if the node stopped it in an outage, and the
+        // report gives it a retry that the recorded loss did not.
         let isRetried = run.retry == nil && conclusion(of: run, report).next != nil
         let restartsAfterOutage = report.kind == .stoppedInOutage && isRetried
         if report.state == .lost, !restartsAfterOutage { return nil }
@@ -60,7 +61,7 @@ extension StoreModel {
             guard waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry else { return nil }
             pending[waiting.id] = nil
         } else {
-            // After a cancelled repetition only a success counts, since no attempt follows that.
+            // If the run had a retry that no longer waits, only a success can replace the loss.
             guard run.retry == nil || report.state.isSuccessful, isLastAttempt(run),
                 reopenStep(of: run.record)
             else { return nil }
@@ -69,7 +70,6 @@ extension StoreModel {
         return modified(run) { $0.retry = nil }
     }
 
-    /// Whether no other attempt has followed `run`.
     private mutating func isLastAttempt(_ run: StoredRun) -> Bool {
         let key = run.record.key
         guard require(.history(key.job, key.scheduledTime)) else { return false }
@@ -99,6 +99,7 @@ extension StoreModel {
         } else if step.phase != .ended || step.attempt != key.attempt {
             return false
         }
+        // It is too late if the chain has acted on the loss, or has gone on to another time.
         if step.isFinished, !step.isStandalone {
             guard !mayHaveStartedDownstream(job, key.scheduledTime),
                 blockingTime(of: job, key.scheduledTime, evenAsFirst: true) == nil,

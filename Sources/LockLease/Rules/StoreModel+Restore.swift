@@ -37,6 +37,7 @@ extension StoreModel {
         job.digest = record.digest
         if let policy = origin.policy { (job.policy, job.deletedAt) = (policy, nil) }
         jobs[job.uid, default: Job(cursor: job)].cursor = job
+        // The backup cannot tell what ran after its cursor, so record those times as unknown.
         guard !job.isDeleted, origin.saved.cursor < job.at else { return }
         let unknown = StoreHistory.unknown(from: origin.saved.cursor, through: job.at)
         jobs[job.uid]?.skips[job.at] = StoredSkip(range: unknown, at: now)

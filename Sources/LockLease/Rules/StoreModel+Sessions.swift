@@ -229,7 +229,8 @@ extension StoreModel {
         run.record.ending = completion.ending
         run.record.finishedAt = run.record.finishedAt ?? now
         if !completion.results.isEmpty || !completion.dropped.isEmpty {
-            // Without followers, only the interpreter is stored, and the total size is irrelevant.
+            // Results are stored for followers. Without any, keep only the one that names the
+            // interpreter, and do not record that results were dropped for their total size.
             let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
             run.record.values.results = completion.results.filter {
                 isFollowed || $0.key == Completion.interpreterResult
@@ -253,6 +254,7 @@ extension StoreModel {
 extension StoredRun {
     /// Whether the attempt before this one was given back, as by a postponement or a deploy.
     fileprivate var followsReturn: Bool {
+        // A return gives the next attempt the cause `nodeLoss` or a kept one, and raises no count.
         guard record.key.attempt > 1, lineage.losses == 0 else { return false }
         if case .nodeLoss = record.cause { return true }
         return record.cause.isKept(after: .returned) && lineage.retries == 0
@@ -266,7 +268,7 @@ extension RunKey {
 }
 
 extension Cause {
-    /// Whether the next attempt keeps this cause.
+    /// Whether the next attempt keeps this cause, as that of a shard always does.
     ///
     /// A manual start that never ran keeps it, because it must still bypass a pause.
     func isKept(after state: RunState) -> Bool {

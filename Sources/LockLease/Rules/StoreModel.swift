@@ -75,7 +75,7 @@ package struct StoreModel {
     package var timers: [TimerID: TimerRecord] = [:]
     /// For each group that may have a timer to start, a time before which it has none.
     ///
-    /// A back end that has not loaded a group's time must keep the earlier of the two.
+    /// If a back end has not loaded a group's time, it must keep the stored one if that is earlier.
     package var groupTurns: [TimerID: Instant] = [:]
     /// What the back end has found out about timers for the current call, beyond those in `timers`.
     package var timerFacts = TimerFacts()

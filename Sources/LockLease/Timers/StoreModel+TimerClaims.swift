@@ -26,6 +26,7 @@ extension StoreModel {
             return endTurns(turns, of: claim, &call)
         }
         var candidates = match(startable, with: claim)
+        // A timer must not start before an earlier one of its group that has to keep waiting.
         if !turns.isEmpty {
             let overtaking = overtaking(candidates.map(\.0.id), among: due)
             candidates.removeAll { overtaking.contains($0.0.id) }
@@ -33,7 +34,7 @@ extension StoreModel {
         let admission = admit(timers: candidates.count, of: job, &call)
         begin(candidates.prefix(admission.count), for: claim, of: job, on: node, admission, &call)
         endTurns(turns, of: claim, &call)
-        // Timers could start, but they wait for a worker with a newer build.
+        // All startable timers wait for a newer build; report the latest of their queue times.
         if candidates.isEmpty, !startable.isEmpty {
             let times = startable.map { $0.groupEntry.flatMap { groupTurns[$0.group] } ?? $0.at }
             call.outcome.obstacle = .build(through: min(now, times.max() ?? now))

@@ -10,7 +10,7 @@ struct GroupTurn {
     let group: TimerID
     let position: TimerPosition
     let front: GroupFront
-    /// The timers that its limit and its order allow to start now, or that must give up a turn.
+    /// The timers that may start now, and retries that lose their place as the limit is not 1.
     let due: [TimerID]
 }
 
@@ -146,7 +146,8 @@ extension StoreModel {
                     let latest = isBlocking ? now + Self.keptTurnDelay : .endOfTime
                     next = min(max(now, first.at), latest)
                 } else {
-                    // The first timer is due but did not start; unless locked, it keeps the turn.
+                    // The first timer is due but did not start, so the group keeps its place,
+                    // unless the timer is locked: not loaded, although the load was not cut short.
                     let isLocked =
                         timers[first.timer] == nil && !timerFacts.cutJobs.contains(turn.group.job)
                     next = isLocked ? now + Self.lockedGroupDelay : turn.position.at

@@ -57,6 +57,8 @@ extension StoreModel {
     private static let quotaPollInterval = Duration.seconds(1)
 
     /// Reserves slots and starts for as many of the `wanted` timers as pool and quota allow.
+    ///
+    /// The limits apply in turn: the timers' share of the quota, the quota, pool slots, pool rate.
     mutating func admit(
         timers wanted: Int,
         of job: JobCursor,

@@ -13,7 +13,7 @@ package struct TimerFacts {
     ///
     /// They only serve to tell the node when to claim again, so the earliest ones are enough.
     package var ahead: [UID: [TimerPosition]] = [:]
-    /// The front of each group that has its turn.
+    /// The running count and first waiting timers of each group that has its turn.
     package var fronts: [TimerID: GroupFront] = [:]
     /// The jobs for which loading ended at the size limit, so that more timers may be due.
     package var cutJobs: Set<UID> = []
@@ -193,7 +193,7 @@ extension StoreModel {
         case .set(let setting) where timer == nil && needsRepeatMark(setting, of: job):
             result = .refused
         case .set(let setting) where setting.isDelivery && timer?.refusal?.mayBeRepeat == true:
-            result = .kept
+            result = .kept  // Only a retry may start a delivery that is held as a possible repeat.
         case .set(var setting):
             setting.sequence = nextSequence(in: call)
             isRepeated = timer?.remembers(setting.requestToken) == true
@@ -228,6 +228,7 @@ extension StoreModel {
         case .refuse(let reason):
             refused.plan.data.refusal?.reason = reason
             return .refused
+        // If the proper key is the one that it already has, the timer is replaced in place.
         case .accept(var setting, refused.id.key):
             setting.sequence = nextSequence(in: call)
             refused = TimerRecord(refused.id, setting, at: now)

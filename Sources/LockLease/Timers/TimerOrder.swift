@@ -46,7 +46,7 @@ package struct TimerOrder: Equatable, Sendable {
         return Set(keys).map { TimerID($0, of: job) }.sorted()
     }
 
-    /// The tokens of each ``TimerSetting/Alias``, which identify a request under either key.
+    /// The request tokens of the aliases in this order; see ``TimerSetting/Alias``.
     package var aliasTokens: [UInt64] {
         guard case .change(let changes, _, _) = action else { return [] }
         return changes.compactMap { change -> UInt64? in
@@ -138,7 +138,6 @@ package struct TimerChange: Equatable, Sendable {
         self.request = request
     }
 
-    /// The data that the change stores, if any.
     package var data: TimerData? {
         switch request {
         case .set(let setting), .resolve(.accept(let setting, _), _): setting.data

@@ -20,7 +20,6 @@ package struct TimerPage: Sendable {
 }
 
 extension TimerData {
-    /// The size above which a timer's data counts as large.
     private static let largeBytes = 65_536
 
     /// Whether this is more than releases before 0.4.0 store; the stores' layouts depend on it.
@@ -101,6 +100,7 @@ extension TimerOrder {
         case .claim: TimerClaim.byteLimit
         case .purge: TimerPage.byteLimit
         case .change: Self.changeBytes
+        // An order with one item cannot be split, so it has no limit.
         case .finish, .kill, .restore: isDivisible ? TimerPage.byteLimit : .max
         }
     }
@@ -129,7 +129,7 @@ extension TimerOrder {
         guard outcome.obstacle == nil else { return outcome }
         // Apply the accompanying key-value writes only once, with the first change.
         let unposted = outcome.hasChanged ? [] : writes
-        let rest = second.following(outcome)
+        let rest = second.following(outcome)  // Deducts the added timers from its capacity.
         do throws(StoreError) {
             outcome.append(
                 try await rest.inParts(

@@ -26,7 +26,7 @@ package struct TimerSummary: Equatable, Sendable {
 
         /// Whether some timers wait in groups.
         package fileprivate(set) var hasGroups = false
-        fileprivate var firstTurn: Instant?
+        fileprivate var firstTurn: Instant?  // When a group or an ungrouped timer is next due.
 
         package init() {}
 
@@ -193,7 +193,7 @@ extension LeaseStore {
                 }
             }
             for (state, oldest) in job.oldest {
-                var through = Instant.endOfTime
+                var through = Instant.endOfTime  // A deleted job, which has no name, keeps nothing.
                 if job.name != nil {
                     guard state.isSettled, let keep = keep(uid, state) else { continue }
                     through = summary.clock - keep

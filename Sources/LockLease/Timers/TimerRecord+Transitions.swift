@@ -43,10 +43,11 @@ extension TimerRecord {
             self = Self(id, setting, at: now)
             return .created
         }
+        // An outbox row that may not replace a timer can still undo the outbox's own cancellation.
         guard setting.replaces || setting.isFromOutbox, !remembers(setting.requestToken) else {
             return .kept
         }
-        // Even if the request changes nothing now, a retry of it after a cancel would.
+        // Remember even a request that changes nothing, so that its retry cannot undo a cancel.
         remember(setting.requestToken)
         guard setting.replaces || isCancelledByOutbox else { return .kept }
         isCancelledByOutbox = false
@@ -54,7 +55,7 @@ extension TimerRecord {
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         var wanted = TimerPlan(setting, at: now, latest: pending?.latest)
         let current = next ?? plan
-        // Leaving its group by an omission would let the timer run beside the others.
+        // A replacement without a group keeps the current one, so that it cannot run out of turn.
         if wanted.data.group == nil {
             (wanted.data.group, wanted.sequence) = (current.data.group, current.sequence)
         }
@@ -144,7 +145,7 @@ extension TimerRecord {
     /// Changes the time of a waiting timer's next attempt, and keeps its data.
     mutating func move(to time: Instant, at now: Instant) -> TimerResponse.Result {
         guard state == .waiting else { return .wrongState }
-        // Asking for a timer that is due to start now must not send it to the back of its group.
+        // A grouped timer that is due and stays due keeps `due`, and so its place in its group.
         if !hasStarted, group == nil || plan.due > now || time > now {
             plan.due = min(time, plan.latest ?? time)
             firstDueTime = nil
@@ -234,7 +235,7 @@ extension TimerRecord {
         buildFallback = .exhausted
         let due = firstDueTime ?? at
         firstDueTime = due
-        // The delay grows with the wait, and the hash spreads many timers over it.
+        // Wait up to half the time it has been due; the hash spreads timers over 50 to 99% of it.
         var longest = min(due.duration(to: now) / 2, Self.buildDelayLimit)
         if let deadline = claim.deadline, !hasStarted {
             longest = min(longest, now.duration(to: due + deadline) / 2)
@@ -304,8 +305,8 @@ extension TimerRecord {
 extension TimerSetting {
     /// The number of the round that this request begins; `nil` to count on from the last.
     ///
-    /// Key, due time and round identify the work to its task. A key is free again only after
-    /// `timers.keep`, so counting from 1 is ambiguous only for a time that is long past.
+    /// Key, due time and round identify the work. Counting from 1 could repeat them once the key is
+    /// free again after `timers.keep`, so long-past times and outbox rows use the request token.
     fileprivate func round(at now: Instant) -> Int? {
         let mayRepeatTime = time.resolved(from: now) + TimerSpec.shortestKeep <= now
         guard isFromOutbox || mayRepeatTime else { return nil }

@@ -6,7 +6,6 @@ internal import Postgres
 ///
 /// Confine it to one thread: it blocks, for no longer than ``callTimeout``.
 final class PostgresLogClient {
-    /// The timeouts for one call and for connecting.
     private static let callTimeout = Duration.seconds(5)
     private static let connectTimeout = Duration.seconds(2)
     /// How long a failure to connect is cached, so that queued calls do not each await a timeout.
@@ -26,9 +25,7 @@ final class PostgresLogClient {
         ConnectionPool(limit: url.connections ?? 1, keeping: 0, idleTimeout: .seconds(3))
     }
 
-    /// Runs the idempotent `steps` atomically.
-    ///
-    /// If the connection is lost, it reconnects and retries once.
+    /// Runs the idempotent `steps` atomically; after a lost connection, it retries once.
     ///
     /// - Throws: After ``LogError/unavailable(_:)``, it is unknown whether the steps were applied.
     func runWithRetry(_ steps: [Step]) throws(LogError) -> [Rows] {
@@ -83,7 +80,6 @@ final class PostgresLogClient {
     }
 }
 
-/// The reason that a request to the server failed.
 struct LogQueryFailure: Error {
     let cause: LogError
     /// Whether the connection was lost, so that the request may have been applied.

@@ -162,6 +162,8 @@ enum PostgresLogInventory {
         """
 
     /// Makes the entries with the ids `$1` equal to their logs, and corrects the sums.
+    ///
+    /// `changes` has each new entry with the sign 1, and each outdated entry with the sign -1.
     static let reconcile = """
         WITH actual AS (
             SELECT id, closed_at, kept, run, job, coalesce((SELECT tenant FROM log_tenant

@@ -6,7 +6,6 @@ package import Vocabulary
 ///
 /// It connects at the first call. While readers wait, it polls every 50 ms with one query for all.
 package actor PostgresLogReader: LogReader {
-    /// The polling interval while any reader waits.
     private static let interval = Duration.milliseconds(50)
 
     private let loop: EventLoop
@@ -49,8 +48,8 @@ package actor PostgresLogReader: LogReader {
         while true {
             for chunk in chunks where !page.add(chunk) { return page.page }
             guard let last = chunks.last, last.end < row.end else { return page.page }
-            // If the rest of the log is missing, the last chunk is returned again. A corrupt chunk
-            // ends where it starts, and must not be read again.
+            // Fetch the chunks after `last`, which comes again if the rest of the log is missing.
+            // The offset must advance even past a corrupt chunk, which ends where it starts.
             chunks = try fetch(run, from: max(last.end, last.start + 1), count: count + 1).chunks
                 .filter { $0.start > last.start }
         }

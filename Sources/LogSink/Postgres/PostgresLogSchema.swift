@@ -10,9 +10,9 @@ struct PostgresLogSchema {
     let schema: String
     let deadline: Connection.Deadline
 
-    /// Selects the schema for a URL that names none: `$1`, or else the store's default schema.
+    /// Selects the schema for a URL that names none: `$1`, or else the store's default, `rota`.
     ///
-    /// One that has log tables wins. The store's is for a user who can create no other tables.
+    /// One that has log tables is preferred. `rota` is for a user who cannot create tables in `$1`.
     private static let defaultSchema = """
         SELECT name FROM (VALUES ($1::text, 1), ('rota', 2)) AS choice(name, place)
         LEFT JOIN pg_namespace n ON nspname = name
@@ -51,7 +51,7 @@ struct PostgresLogSchema {
         if try has(PostgresLogInventory.marker), try has("log_use"),
             try storedVersion() == Self.version
         {
-            return
+            return  // The schema is current, including the tables added without a new version.
         }
         // A process that waits here while another creates the tables does not create them again.
         let lock = "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))"

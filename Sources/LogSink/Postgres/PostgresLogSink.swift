@@ -101,7 +101,7 @@ package actor PostgresLogSink: LogSink {
             PostgresLogQueries.row(of: run), PostgresLogQueries.waitForDisk,
         ])
         guard PostgresLogQueries.row(responses[1]) != nil else { throw .noSuchLog(run) }
-        await reader.grew(run, to: nil)
+        await reader.grew(run, to: nil)  // `nil` tells waiting readers that the log is closed.
     }
 
     package func read(
@@ -156,7 +156,7 @@ package actor PostgresLogSink: LogSink {
                     open[run] = buffer
                     return buffer.layout.end
                 }
-                changedElsewhere.insert(run)
+                changedElsewhere.insert(run)  // No row means that the log has grown or is closed.
             } catch {
                 guard error.isLost else { throw error.cause }
                 unconfirmed[run] = buffer

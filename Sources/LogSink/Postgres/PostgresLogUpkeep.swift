@@ -112,7 +112,7 @@ actor PostgresLogUpkeep {
     /// Checks the next page of all logs, which finds any that was committed very late.
     private func audit(after start: Int64, in round: Round) async throws(LogError) {
         let logs = try find(Inventory.allLogs, [.integer(start)])
-        let next: Int64 = logs.count == Inventory.page ? logs.last?.id ?? 0 : 0
+        let next: Int64 = logs.count == Inventory.page ? logs.last?.id ?? 0 : 0  // 0 starts over.
         let progress = Step.once("UPDATE log_upkeep SET audited = $1", [.integer(next)])
         try await reconcile(logs, after: progress, in: round)
     }
@@ -176,7 +176,7 @@ actor PostgresLogUpkeep {
             Step.once(Inventory.schedule, jobs),
         ]
         let start = ContinuousClock.now
-        let count = try send(steps.compactMap { $0 })[1].count
+        let count = try send(steps.compactMap { $0 })[1].count  // Step 1 is `change`, if any.
         await Task.pause(for: start.duration(to: .now))
         return count
     }

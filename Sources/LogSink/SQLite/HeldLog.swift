@@ -30,6 +30,7 @@ package struct LogCutoff: Equatable, Sendable {
 extension SQLiteLogTables {
     /// Lists the logs of `origin`, or all, that are within their job's `keep.runs`, newest first.
     func heldLogs(of origin: NodeName?, margin: Int) throws(LogError) -> [HeldLog] {
+        // `wanted` is the newest log's limit less `margin`; `place` counts failed runs separately.
         let sql = """
             SELECT * FROM (
                 SELECT run, job, byte_limit, first_value(keep_runs) OVER runs - ?1 AS wanted,
@@ -111,7 +112,7 @@ extension SQLiteLogSink {
         }
     }
 
-    /// Returns which logs are removed next for space; `nil` below `bytes` of logs.
+    /// The largest tenant and its oldest closing time; `nil` unless the logs exceed `bytes`.
     package func cutoff(ifOver bytes: Int64) throws(LogError) -> LogCutoff? {
         let sql = """
             SELECT coalesce(tenant, ''), coalesce(min(closed_at), 0)

@@ -45,6 +45,7 @@ struct SQLiteLogInventory {
             SELECT job, coalesce(tenant, ''), kept FROM job_logs LEFT JOIN log_tenant USING (job)
             WHERE ?
             """
+        // The parameter is the whole `WHERE` condition, so no job is listed within the limit.
         let uses = try connection.query(sql, [.integer(isOver ? 1 : 0)]) {
             LogShares.Use(job: $0.text(0), tenant: $0.text(1), bytes: $0.integer(2))
         }
@@ -90,6 +91,7 @@ struct SQLiteLogInventory {
         \(trigger("INSERT", on: "log_tenant", adding: "NEW.job, 0"))
         """
 
+    /// SQL for a trigger that adds bytes to a job's total, and resets `due` to the distant past.
     private static func trigger(_ event: String, on table: String, adding row: String) -> String {
         """
         CREATE TEMP TRIGGER \(table)_\(event) AFTER \(event) ON main.\(table) BEGIN

@@ -135,6 +135,7 @@ package actor SQLiteLogReader: LogReader {
                 lastDataVersion = version
                 for run in waiters.runs {
                     let row = try tables.row(of: run)
+                    // `nil`, for a closed or removed log, resumes all of its readers.
                     waiters.grew(run, to: row?.isClosed == false ? row?.end : nil)
                 }
             }

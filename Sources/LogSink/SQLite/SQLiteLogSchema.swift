@@ -38,7 +38,7 @@ enum SQLiteLogSchema {
         );
         """
 
-    /// The migration to version 1, which adds per-job retention that defaults to the sink's policy.
+    /// The migration to version 1, which adds per-job retention; `Int64.max` leaves it to the sink.
     private static let migrationToV1 = """
         ALTER TABLE log ADD COLUMN keep_runs INTEGER NOT NULL DEFAULT 9223372036854775807;
         ALTER TABLE log ADD COLUMN keep_age INTEGER NOT NULL DEFAULT 9223372036854775807;

@@ -109,7 +109,6 @@ package actor SQLiteLogSink: LogSink {
         guard changed > 0 else { throw .noSuchLog(run) }
     }
 
-    /// Returns the stored length of each existing log of `runs`.
     package func storedLengths(of runs: [RunID]) throws(LogError) -> [RunID: LogLength] {
         try LogError.translating { try tables.lengths(of: runs[...]) }
     }

@@ -23,7 +23,6 @@ struct SQLiteLogTables {
 
     // MARK: Reading
 
-    /// Returns the row of `run`, or `nil` if it has no log.
     func row(of run: RunID) throws(SQLiteError) -> LogRow? {
         let sql = "SELECT \(LogRow.columns), \(hasFailed) FROM log WHERE run = ?"
         return try connection.query(sql, [.text(run.text)]) { LogRow($0) }.first
@@ -76,7 +75,7 @@ struct SQLiteLogTables {
         return Dictionary(found) { $1 }
     }
 
-    /// Returns the most recently closed logs that are not empty or expired, newest first.
+    /// Returns closed logs that are not empty or expired, newest first, until a limit is reached.
     func lastClosed(_ limits: ClosedLog.Limits, at now: Instant) throws(SQLiteError) -> [ClosedLog]
     {
         try connection.query(
@@ -122,7 +121,6 @@ struct SQLiteLogTables {
         return LogBuffer(row, tailChunks: starts)
     }
 
-    /// Reads a page of the log that `row` describes.
     func page(of row: LogRow, from offset: Int64, limit: Int) throws(SQLiteError) -> LogPage {
         var page = row.page(from: offset, limit: limit)
         var next: Int64 = 0  // The offset from which chunks are read next.

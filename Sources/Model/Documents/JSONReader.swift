@@ -19,7 +19,6 @@ struct JSONReader {
     private var path: [String] = []
     private var position = 0
     private var depth = 0
-    /// The number of values read so far.
     private var count = 0
 
     init(_ bytes: [UInt8], textFields: TextFields = .none) {
@@ -69,7 +68,7 @@ struct JSONReader {
         defer { depth -= 1 }
         var fields: [String: Value] = [:]
         if accept("}") { return .object(fields) }
-        // Growing hashes every name again. Inner objects get less room, since there may be many.
+        // Reserve room to avoid rehashing; inner objects get less, since there may be many.
         fields = Dictionary(minimumCapacity: depth == 1 ? 12 : 3)
         while true {
             let start = position
@@ -187,7 +186,7 @@ struct JSONReader {
         skipPlainASCII()
         if accept("\"") { return String(decoding: bytes[start..<position - 1], as: UTF8.self) }
         var unescaped: [UInt8] = []
-        // Escapes give valid UTF-8, so only the bytes outside them count.
+        // Only non-ASCII bytes outside escapes need validating, as escapes yield valid UTF-8.
         var isASCII = true
         let quote = UInt8(ascii: "\"")
         let backslash = UInt8(ascii: "\\")

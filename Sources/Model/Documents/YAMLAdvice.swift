@@ -26,6 +26,7 @@ struct YAMLAdvice {
         let indent = text.prefix { $0 == " " || $0 == "\t" }
         let rest = text.unicodeScalars.dropFirst(failure.column - 1)
         let value = String(rest.prefix { $0 != "\r" })
+        // Decide by the character at the error's position, and by libyaml's message.
         switch (rest.first, failure.message) {
         case ("\t", _): return .tab
         case (_?, "found character that cannot start any token"),

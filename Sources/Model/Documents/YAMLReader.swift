@@ -32,6 +32,7 @@ struct YAMLReader: ~Copyable {
         while true {
             let root = try next()
             if case .streamEnd = root.kind { return documents }
+            // An empty document is skipped.
             if case .scalar("", isPlain: true) = root.kind, root.anchor == nil { continue }
             anchors = [:]  // Anchors do not carry over to the next document.
             documents.append(try value(root, .other))
@@ -92,7 +93,7 @@ struct YAMLReader: ~Copyable {
         switch event.kind {
         case .scalar(let text, isPlain: false): return .string(text)
         case .scalar(let text, isPlain: true):
-            if event.tag != nil { return .string(text) }
+            if event.tag != nil { return .string(text) }  // `next` admits only `!!str`.
             if context.isText, !PlainScalar.isNull(text) { return .string(text) }
             switch PlainScalar(text) {
             case .value(let value): return value
@@ -148,7 +149,7 @@ struct YAMLReader: ~Copyable {
             let member = try value(try next(), textFields.context(of: key, in: context))
             if key == "<<", isPlain, isForeign {
                 for merged in member.array ?? [member] {
-                    fields.merge(merged.object ?? [:]) { own, _ in own }
+                    fields.merge(merged.object ?? [:]) { own, _ in own }  // Existing keys win.
                 }
             } else {
                 fields[key] = member

@@ -119,7 +119,7 @@ struct YAMLWriter {
 
     /// Returns `|` with the indicators that preserve outer white space (YAML 1.2.2, section 8.1.1).
     private static func blockHeader(of text: String) -> String {
-        // A parser would mistake leading blanks for indentation.
+        // A parser would mistake leading blanks for indentation, so `2` states its width.
         let indentation = text.unicodeScalars.first.map(isVisible) == true ? "" : "2"
         guard text.hasSuffix("\n") else { return "|\(indentation)-" }
         let endsInEmptyLine = text == "\n" || text.hasSuffix("\n\n")

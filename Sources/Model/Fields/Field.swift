@@ -5,7 +5,6 @@ package import Vocabulary
 /// The field's default is the value that the property has in ``Document/blank``. Encoding omits a
 /// field that has its default value.
 package struct Field<Owner: Document>: Sendable {
-    /// A property that holds a field.
     package typealias Path<Content> = any WritableKeyPath<Owner, Content> & Sendable
     /// A closure that checks or completes a partly decoded document.
     package typealias Rule = @Sendable (inout Owner, MappingMembers<Owner>) -> Void

@@ -66,7 +66,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         return modified(self) { $0.known.groups = (common, groups.joined(separator: "; ")) }
     }
 
-    /// Returns a copy with a `check` of the whole document.
+    /// Returns a copy with a `check` of the whole document, run only if errors are collected.
     package func checked(
         _ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void
     ) -> Self {
@@ -179,7 +179,7 @@ package struct FieldTable<Owner: Document>: Sendable {
             let field = index.descriptions[position]
             guard case .alternative(unless: let other) = field.presence, members[field.name] != nil
             else { continue }
-            if let other, members[other] != nil { continue }
+            if let other, members[other] != nil { continue }  // It only accompanies `other`.
             if let chosen {
                 members.location[field.name]
                     .report(Reasons.fields.twoChoices(choice.noun, chosen))

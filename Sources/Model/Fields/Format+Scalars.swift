@@ -24,6 +24,7 @@ extension Format<String> {
     package static func secretText(bytes limit: Int) -> Self {
         let text = text(bytes: limit)
         return text.reading { value, location in
+            // `text` would quote a value that is not a string, so that case is reported here.
             guard value.string == nil else { return text.read(value, location) }
             location.report(Reasons.fields.textNeeded())
             return nil

@@ -36,7 +36,6 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// Returns a format with the same shape and encoding, which decodes with `read`.
     package func reading(by read: @escaping @Sendable (Value, DocumentLocation) -> Content?) -> Self
     {
         Self(shape, read: read, write: write)

@@ -60,12 +60,13 @@ extension JSONSchema {
         let alternatives = fields.filter(\.isAlternative)
         guard !alternatives.isEmpty else { return [:] }
         let rules = alternatives.enumerated().compactMap { index, field -> Value? in
+            // A field conflicts with each later one, unless either names the other in `unless`.
             let conflicting = alternatives.dropFirst(index + 1).filter {
                 $0.presence != .alternative(unless: field.name)
                     && field.presence != .alternative(unless: $0.name)
             }
             guard !conflicting.isEmpty else { return nil }
-            // Validators print the `not` schema that a value matched, so the advice goes there.
+            // Rejects any value but null. Validators print the `not` schema, so it has the advice.
             let advice = Value.string("\(field.name) is also set; write one of the two")
             let rejection: Value = [
                 "if": ["type": "null"], "else": ["not": ["description": advice]],

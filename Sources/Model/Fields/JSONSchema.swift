@@ -49,6 +49,7 @@ package struct JSONSchema: Sendable {
         let acceptsAnyValue = branches.count < shape.choices.count
         if acceptsAnyValue { return [:] }
         let types = branches.flatMap(\.types)
+        // Choices can be merged only if no value has two of their types; an integer is a number.
         let hasDistinctTypes =
             Set(types.map { $0 == "integer" ? "number" : $0 }).count == types.count
         guard hasDistinctTypes else {
@@ -102,7 +103,7 @@ package struct JSONSchema: Sendable {
             // A patch may remove any number of entries with `null`, so it has no size limit.
             var keywords = use == .checking ? Self.limit("maxProperties", count) : [:]
             let entry = use == .checking ? entry : entry.orNull
-            let inner = texts.context(of: "", in: context)
+            let inner = texts.context(of: "", in: context)  // An entry is no known field.
             keywords["additionalProperties"] = .object(schema(of: entry, at: inner))
             return Part(types: ["object"], keywords: keywords)
         case .mapping(let fields):

@@ -69,6 +69,7 @@ extension DayCalendar: Document {
         example: Value
     ) -> Field<Self> {
         let limit = Limits.calendarEntries
+        // The closure narrows the capacity by the lists that have been decoded so far.
         return Field(name, path, .entries(capacity: limit, parse), help: help, example: example) {
             .entries(capacity: limit - $0.included.count - $0.excluded.count, parse)
         }

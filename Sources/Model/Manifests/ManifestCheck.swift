@@ -155,6 +155,7 @@ package struct ManifestCheck {
     private mutating func check(job name: String, _ value: Value) throws(Problem) {
         let spec = try JobSpec(checking: value, zones: zones, at: "#/spec")
         jobs[name] = spec
+        // Go on only if the job uses calendars and all of them have valid manifests.
         guard spec.rules.calendar?.names.allSatisfy(calendars.keys.contains) == true else { return }
         let errors = CalendarCheck.errors(of: spec, calendars: calendars, known: [], zones: zones)
         guard errors.isEmpty else { throw Problem(FieldErrors(errors)) }

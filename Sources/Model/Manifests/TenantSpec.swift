@@ -110,7 +110,7 @@ private struct Quotas: Document, Equatable {
     private static func format(of quota: Quota) -> Format<Int> {
         guard quota == .logBytes else { return .integer(in: 0...1_000_000_000) }
         let size = Format.size(in: 0...1 << 50)
-        return Format(size.shape, read: size.read, write: { .of($0) })
+        return Format(size.shape, read: size.read, write: { .of($0) })  // Written without a unit.
     }
 }
 

@@ -41,7 +41,7 @@ package struct BytePattern: Equatable, Sendable {
         var rest = bytes.makeIterator()
         var gap: Gap = (nil, rest.next())
         while let byte = gap.after {
-            if add(0, to: &current, in: gap) { return true }
+            if add(0, to: &current, in: gap) { return true }  // A match may begin at any byte.
             gap = (byte, rest.next())
             next.removeAll()
             for position in current.positions {
@@ -101,9 +101,8 @@ struct Threads {
     }
 }
 
-/// A set of byte values.
 struct ByteSet: Equatable, Sendable {
-    private var words = SIMD4<UInt64>.zero
+    private var words = SIMD4<UInt64>.zero  // One bit for each of the 256 values.
 
     init(_ bytes: some Sequence<UInt8> = []) {
         for byte in bytes { insert(byte) }

@@ -227,6 +227,7 @@ struct BytePatternReader {
         }
     }
 
+    /// Appends alternatives: a choice between the first, which then jumps to the end, and the rest.
     private func emit(_ all: ArraySlice<Tree>, into steps: inout [Step]) throws(ValidationError) {
         guard let first = all.first else { return }
         guard all.count > 1 else { return try emit(first, into: &steps) }

@@ -69,8 +69,7 @@ package struct ConnectionString: Hashable, Sendable {
             guard pair.key == "driver" else { continue }
             let isName =
                 !pair.value.isEmpty && pair.value.utf8.first != UInt8(ascii: ".")
-                // The driver manager would load anything but a name as a library, from wherever the
-                // loader finds it.
+                // The driver manager would load a path or a file name as a library.
                 && !pair.value.contains("/") && !pair.value.contains(".so")
                 && !pair.value.contains(ConnectionReader.placeholder)
             guard isName else {
@@ -160,6 +159,7 @@ private struct ConnectionReader {
         ValidationError(detail: "invalid connection string: \(detail)")
     }
 
+    /// Returns `text` with each `{{…}}` replaced by ``placeholder``.
     static func withPlaceholders(_ text: String) -> String {
         var result = ""
         var rest = text[...]

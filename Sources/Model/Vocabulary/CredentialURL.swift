@@ -44,6 +44,7 @@ package struct CredentialURL: Equatable, Sendable {
         let knownQueryStart = rest.indices.first {
             rest[$0] == "?".byte && known.contains(rest[$0...].dropFirst().upTo("=").text)
         }
+        // `end` is the `@` that ends the credentials: the last one before a query of known options.
         var end = rest[..<(knownQueryStart ?? rest.endIndex)].lastIndex(of: "@".byte)
         // By RFC 3986 the credentials would end within the authority, at `strictEnd`.
         let authority = rest.upTo("/?#")

@@ -12,7 +12,7 @@ package enum InputName {
     package static let delivery = "delivery"
     /// The input that holds ``TimerRecord/round``, unless that is 1.
     package static let round = "timer-round"
-    /// The input that holds how many earlier attempts have used no retry, if any.
+    /// The input that holds how many earlier attempts did not count against `retries`, if any.
     package static let freeAttempts = "free-attempts"
     /// The size limit in bytes for the results passed to the next job, including their names.
     package static let resultByteLimit = 4_096
@@ -22,7 +22,6 @@ package enum InputName {
     }
     package static func parameter(_ name: String) -> String { parameterPrefix + name }
 
-    /// Returns the `values` of parameters, keyed by their names as inputs.
     package static func inputs(ofParameters values: [String: String]) -> [String: String] {
         Dictionary(uniqueKeysWithValues: values.map { (parameter($0), $1) })
     }
@@ -89,7 +88,7 @@ package struct JobParameter: Hashable, Sendable {
         }
         let number = Double(value).flatMap { $0.isFinite ? $0 : nil }  // Also parses "0x1F".
         switch kind {
-        // A shell would read 010 as eight.
+        // Only the canonical spelling is valid, because a shell would read 010 as eight.
         case .integer where Int64(value)?.description != value: return "a whole number"
         case .number where number == nil || value.lowercased().contains("x"): return "a number"
         case .boolean where Bool(value) == nil: return "true or false"
@@ -120,8 +119,7 @@ package struct FieldTemplate: Sendable {
 }
 
 extension JobSpec {
-    /// Parses an environment value, a string of a worker's payload or an XXL-JOB `param` as a
-    /// template.
+    /// Parses an environment value, worker payload string or XXL-JOB `param` as a template.
     ///
     /// Returns `nil` if the task receives `text` verbatim.
     package func template(inData text: String) -> TaskTemplate? {
@@ -138,7 +136,7 @@ extension JobSpec {
             if let variable = RunVariable(rawValue: name) {
                 return !variable.isTimerVariable || timers != nil
             }
-            // Release 0.1.0 had no inputs, and accepted any string in an environment.
+            // In the environment of a job without inputs, such names stay text, as in 0.1.0.
             let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
             return InputName.matches(name) && (hasInputs || task.program == nil)
         }

@@ -63,6 +63,7 @@ private struct DigitScanner {
 
     /// Consumes `character`, in either case, if it comes next, and returns whether it did.
     mutating func accept(_ character: Unicode.Scalar) -> Bool {
+        // Setting the bit 0x20 turns an ASCII letter into lower case.
         let caseBit: UInt8 = character.properties.isAlphabetic ? 0x20 : 0
         guard let first = rest.first, first | caseBit == UInt8(ascii: character) | caseBit else {
             return false

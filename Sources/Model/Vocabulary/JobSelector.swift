@@ -52,7 +52,6 @@ package struct JobSelector: Equatable, Sendable {
         }
     }
 
-    /// The syntax, for help texts.
     package static let help =
         "Names, patterns such as `*-backup`, `label:LABEL` or `owner:OWNER`. "
         + "A leading `!` excludes."
@@ -86,7 +85,7 @@ package struct JobSelector: Equatable, Sendable {
         !word.hasPrefix("!") && Term(word).pattern?.hasWildcard == false
     }
 
-    /// The terms that select the same jobs; `nil` if that takes several conditions at once.
+    /// The selector as a list of terms; `nil` if a job must match two terms, which no list can say.
     package var words: [String]? {
         let terms = required.isEmpty ? included : required
         let isSingleRequirement = required.count == 1 && included == [Term("*")]

@@ -1,6 +1,5 @@
 // Entries of the replicated job list: the form in which objects are gossiped and stored.
 
-/// The type of an object in the job list.
 package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
     case job
     case calendar

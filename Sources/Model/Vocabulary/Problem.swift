@@ -85,7 +85,6 @@ extension Problem {
         return with(errors: rebased)
     }
 
-    /// The refusal of one field of a request.
     package static func field(_ name: String, _ cause: Reason) -> Self {
         Self(.fieldInvalid, Reasons.validation.atField(name, cause)).at("#/\(name)", cause)
     }

@@ -144,7 +144,6 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     package static let runningName = "running"
 }
 
-/// A task's exit code, signal or HTTP status.
 package enum ExitStatus: Hashable, Sendable {
     case code(Int32)
     case signal(Int32)
@@ -218,7 +217,7 @@ package struct RunRecord: Equatable, Sendable {
     /// The message that explains the run's end; empty if the state needs no explanation.
     package var reason: String { ending.text }
 
-    /// Whether the task may have begun; it has not if the node gave the run back untouched.
+    /// Whether the task may have begun; a `returned` one has only if interrupted or postponed.
     package var hasBegun: Bool {
         state != .returned || ending.isInterruption || ending.isPostponement
     }

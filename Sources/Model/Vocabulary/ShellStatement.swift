@@ -18,7 +18,7 @@ struct ShellStatement {
     static func all(in script: String) -> [Self] {
         var statements: [Self] = []
         var heredocEnd: Substring?
-        var continues = false
+        var continues = false  // Whether the previous line ended with `&&`, `|` or a backslash.
         for line in script.split(whereSeparator: \.isNewline) {
             if let end = heredocEnd {
                 // A here-document expands variables, and sets none.
@@ -46,6 +46,7 @@ struct ShellStatement {
     /// The word that ends a here-document, if a line's `words` open one.
     private static func heredocDelimiter(openedBy words: [Substring]) -> Substring? {
         for (word, next) in zip(words, words.dropFirst() + [""]) {
+            // `<<<` is a here-string; after a quote or `(`, `<<` may be text or a shift.
             guard let sign = word.firstRange(of: "<<"), !word.contains("<<<"),
                 !word[..<sign.lowerBound].contains(where: "\"'(".contains)
             else { continue }
@@ -138,7 +139,7 @@ struct ShellScope {
         if !isChained { chained = [] }
         guard let first = statement.words.first else { return }
         let balance = statement.bracketBalance
-        // A bracket that closes no subshell ends a pattern of `case`.
+        // A parenthesis that closes no subshell ends a pattern of `case`.
         let isPattern = balance < 0 && blocks.last?.isSubshell == false
         let isBranch = first == "else" || first == "elif" || (isPattern && first != "case")
         if blocks.count > 1, isBranch || Self.closers.contains(first) {

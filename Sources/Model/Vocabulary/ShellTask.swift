@@ -82,7 +82,7 @@ package struct ShellTask: Hashable, ProcessTask {
 
     /// The task as it is run: a command's `#!` line is honored unless the task sets `shell`.
     package var effective: Self {
-        // The `#!` line must name another interpreter, by an absolute path and without a CR.
+        // `shell` must be the default, and `#!` must name another absolute path, without a CR.
         guard let pasted = inlineScript, shell == Self(command: "").shell,
             pasted.interpreter != [shell],
             pasted.interpreter.first?.hasPrefix("/") == true,
@@ -114,7 +114,6 @@ package struct ShellTask: Hashable, ProcessTask {
 }
 
 extension JobSpec {
-    /// The script and the files of its task.
     package var attached: [TaskFile] {
         if case .shell(let task) = task { task.attached } else { [] }
     }
@@ -125,6 +124,7 @@ extension Unicode.Scalar {
     package var isLookalikeSpace: Bool {
         switch properties.generalCategory {
         case .spaceSeparator: self != " "
+        // These are the byte order mark, the zero-width space and the word joiner.
         case .format: [0xFEFF, 0x200B, 0x2060].contains(value)
         default: false
         }

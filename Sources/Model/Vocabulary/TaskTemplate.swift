@@ -79,14 +79,14 @@ package struct TaskTemplate: Hashable, Sendable {
 
     /// Appends the placeholder `name`, or throws if it is neither built in nor among `extraNames`.
     private mutating func append(_ name: String, _ extraNames: [String]) throws(ValidationError) {
-        // A channel's templates belong to no run, so they do not accept the newer run variables.
+        // A channel's templates belong to no run, so they lack the timer and local time variables.
         let belongsToRun = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
         let runVariables = RunVariable.allCases.lazy.filter { belongsToRun || !$0.isNewInMessages }
             .map(\.rawValue)
         if name == Self.openBracesName {
             pieces.append(.text("{{"))
         } else if extraNames.isEmpty, Self.isJSONName(name) {
-            // Only messages pass additional names, and their channels do the escaping.
+            // `json.NAME` is JSON-escaped. Messages (with `extraNames`) leave that to channels.
             pieces.append(.name(name))
         } else if runVariables.contains(name) || InputName.matches(name)
             || extraNames.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
@@ -131,7 +131,6 @@ package struct TaskTemplate: Hashable, Sendable {
         pieces.compactMap { if case .name(let name) = $0.bare { name } else { nil } }
     }
 
-    /// Whether the template has no placeholders.
     package var isPlain: Bool {
         pieces.allSatisfy { if case .text = $0 { true } else { false } }
     }

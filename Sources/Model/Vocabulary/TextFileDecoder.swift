@@ -81,7 +81,7 @@ package enum TextFileDecoder {
     /// Returns the bytes as unvalidated UTF-8, with LF line endings and no byte order mark.
     private static func cleaned(_ bytes: some Collection<UInt8>) throws(TextFileError) -> [UInt8] {
         let utf8 = try utf8(bytes)
-        let start = utf8.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
+        let start = utf8.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0  // Skips UTF-8's mark.
         guard utf8.contains(0x0A) else { return utf8[start...].map { $0 == 0x0D ? 0x0A : $0 } }
         var clean: [UInt8] = []
         clean.reserveCapacity(utf8.count)

@@ -34,7 +34,7 @@ package struct VariableUses: Sendable {
         let bytes = Array(text.utf8)
         var isInArithmetic = false
         var position = 0
-        var previous = (word: "", end: 0)
+        var previous = (word: "", end: 0)  // The last name seen, which may be a lookup word.
         while position < bytes.count {
             let rest = bytes[position...]
             let word = rest.prefix(while: Self.isNameByte)
@@ -90,6 +90,7 @@ package struct VariableUses: Sendable {
             scope.enter(statement)
             let uses = Self(in: String(statement.text))
             let assigned = statement.assigned
+            // A name that this statement assigns counts as read only if it is also expanded.
             let read = uses.read.filter { uses.expanded.contains($0) || !assigned.contains($0) }
             found.formUnion(read.filter { !scope.has($0) })
             scope.set(assigned)

@@ -83,7 +83,6 @@ struct NodeAPI: Sendable {
         return [route("log", log), route("log:search", search), facts]
     }
 
-    /// Runs the readiness checks, and throws unless all pass.
     private func checks() async throws -> [String] {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isPassing }.map(\.name)
@@ -142,7 +141,7 @@ struct NodeAPI: Sendable {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
         let packedLimit = try call.number("packed", default: -1, in: 0...LogPage.copyingBytes)
-        let isPacked = packedLimit >= 0
+        let isPacked = packedLimit >= 0  // The default of -1 means that `packed` was not given.
         let page = try await logs.read(run, from: offset, limit: isPacked ? packedLimit : limit)
         guard isPacked else { return .json(page.value) }
         return HTTPResponse(

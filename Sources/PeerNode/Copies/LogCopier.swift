@@ -10,7 +10,6 @@ internal import Vocabulary
 
 /// Copies new log output to a neighbour once a second, so that it survives the loss of this node.
 final class LogCopier: Sendable {
-    /// A node that can receive log copies.
     struct Neighbour: Equatable, Sendable {
         let name: NodeName
         /// The node's HTTP address, as `host:port`.
@@ -164,7 +163,7 @@ final class LogCopier: Sendable {
                 group.addTask { await self.copy(run, copy, to: neighbour) }
             }
             while let didRespond = await group.next() {
-                if !didRespond { rest = [] }
+                if !didRespond { rest = [] }  // Start no more copies in this round.
                 guard let (run, copy) = rest.popFirst() else { continue }
                 group.addTask { await self.copy(run, copy, to: neighbour) }
             }

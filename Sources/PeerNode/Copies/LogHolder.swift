@@ -83,7 +83,7 @@ final class LogHolder: Sendable {
             guard let items = try call.document()["logs"]?.array, items.count <= Self.batchLimit
             else { throw Problems.nodes.logPageMalformed() }
             let answer = try await handle(items, copies)
-            // Checked last, so that all that this node confirms is part of its own handover.
+            // Check this last: a log stored after the handover has begun must not be confirmed.
             return isLeaving.withLock { $0 } ? ["leaving": .bool(true)] : answer
         }
     }

@@ -39,7 +39,7 @@ struct LogRepair: Sendable {
                 let hasChanged = holder.changedOrigins.withLock { $0.remove(origin) } != nil
                 guard hasChanged || schedule.isDue(with: candidates, at: now) else { continue }
                 let purpose = RepairPass.Purpose.repair(waits: schedule.waitsForAbsent(at: now))
-                var outcome = RepairPass.Outcome(isFinal: false)
+                var outcome = RepairPass.Outcome(isFinal: false)  // Recorded if the copy throws.
                 do {
                     outcome = try await pass.copy(origin, to: candidates, for: purpose)
                     errors[origin] = nil
@@ -54,7 +54,7 @@ struct LogRepair: Sendable {
             }
             if let why = pass.refusal { monitor.log.warning("copies.not-repaired", ["why": why]) }
             try await lookUpOrigins()
-            // Throw between checks too, so that a lasting failure is reported.
+            // Throw even if the failed origin was not due, so that a lasting failure is reported.
             if let error = errors.values.first { throw error }
         }
     }

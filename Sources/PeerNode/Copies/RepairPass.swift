@@ -96,6 +96,7 @@ struct RepairPass {
                 guard refusing.count == refusals else { continue }
                 rest = rest.dropFirst(batch.count)
                 outcome.left += left
+                // A later pass may do more if a candidate is awaited or gave no answer.
                 if left > 0, survey.awaitsCandidate || survey.answers.count < capable.count {
                     outcome.isFinal = false
                     if survey.awaitsCandidate { return outcome }
@@ -149,6 +150,7 @@ struct RepairPass {
                 group.addTask {
                     do throws(PeerError) {
                         let answer = try await pass.post(runs, at: LogHolder.surveyPath, to: peer)
+                        // This is reported only if `Holdings(answer)` is `nil`.
                         let invalid = PeerError(why: "\(peer.name) sent an invalid answer")
                         return (peer.name, Holdings(answer), invalid)
                     } catch { return (peer.name, nil, error) }

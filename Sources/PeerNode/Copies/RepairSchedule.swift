@@ -26,6 +26,7 @@ struct HolderCandidates: Equatable, Sendable {
         alive = candidates(members.aliveNodes).map {
             Node(name: $0.name, address: $0.httpAddress, bootEpoch: $0.bootEpoch)
         }
+        // A transient node that has gone is not expected back.
         let expected = members.filter {
             $0.role == .node && ($0.isPresent || $0.transience == nil)
         }
@@ -81,7 +82,7 @@ struct RepairSchedule {
 
     init(grace: Duration) { self.grace = grace }
 
-    /// Accepts a change that removes no holder, so that it makes no check due.
+    /// Keeps nodes that merely join from making a check due, unless some logs need more holders.
     ///
     /// A newcomer is remembered, since it may receive logs and then leave.
     mutating func acceptJoins(in candidates: HolderCandidates) {

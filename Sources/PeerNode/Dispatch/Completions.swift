@@ -92,7 +92,6 @@ package actor Completions: EventLoopActor {
         firstAttempts.values.contains { $0.duration(to: now) >= limit }
     }
 
-    /// Whether a completion for `run` is queued or in flight.
     package func has(_ run: RunID) -> Bool { waiting.contains(run) }
 
     /// Queues a completion, unless one for the same run is already pending.
@@ -163,6 +162,7 @@ package actor Completions: EventLoopActor {
         in lane: Lane,
         after outcomes: [Result<Void, StoreError>]
     ) -> StoreError? {
+        // `lane` differs from `item.lane` only if the item already has a lane of its own.
         var kept: [Item] = []
         var lasting: StoreError?
         for case (var item, .failure(let error)) in zip(batch, outcomes) {

@@ -199,6 +199,7 @@ extension DispatchMachine {
             let competingJobs = timers.queues.dueJobs.count(in: app) - passedOver
             // With more due jobs than slots, each job claims a burst of timers instead of a share.
             let share = competingJobs > spare ? timers.queues.burst(of: job) : spare / competingJobs
+            // The first claim for this node's own slots may wait, as may a burst that lacks slots.
             let opensRound = competingJobs > spare && app == nil && actions.isEmpty
             let prefersToWait = share > spare || (opensRound && isRoundEarly(free: spare))
             if prefersToWait, let deadline = timers.queues.burstDeadline(at: now) {
@@ -249,7 +250,7 @@ extension DispatchMachine {
     private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {
         timers.summaryCount += 1
         let isUnsure = hasUnconfirmedClaims(at: now)
-        // Recently claimed runs are audited only while a claim of this node is unconfirmed.
+        // Audit the runs claimed up to `through`: recent ones only while a claim is unconfirmed.
         let through = isUnsure ? summary.clock : summary.clock - TimerQueues.summaryInterval
         let auditsAll =
             isUnsure || !timers.hasRequestedInitialAudits

@@ -312,7 +312,7 @@ package struct DispatchMachine: Sendable {
         }
         for (grant, why) in refused { actions += refuse(grant, why, at: now) }
         for report in inputFailures { actions += end(report, at: now) }
-        // The scheduler counted a slot for each new approval, so correct its count.
+        // An approval waits without a slot, but the scheduler counted one, so correct its count.
         if hasNewApproval { actions += schedule(.slots(free: freeSlots), at: now) }
         return actions
     }
@@ -364,7 +364,7 @@ package struct DispatchMachine: Sendable {
                 let limit = exceededLimit(for: item)
                 item.snapshot?.lateStartLimit = limit
             }
-            // Name those that get a shard each: executors, or nodes even if gossip has lost them.
+            // Each executor, or each node even if gossip has lost it, gets one shard.
             if job.spec.flow.shards == .executors {
                 item.snapshot?.nodes = job.executors.keys.sorted().map { NodeName($0) }
             } else if !job.unreachableNodes.isEmpty, let heard = item.snapshot?.nodes {
@@ -389,7 +389,7 @@ package struct DispatchMachine: Sendable {
             }
         }
         if !missing.isEmpty { return schedule(.withdrawn(id, missing.sorted()), at: now) + actions }
-        // With nothing left of the request, the scheduler has room for its next.
+        // If every item went into a lane, wake the scheduler, which may now make another request.
         return plain.isEmpty ? actions + schedule(.deadlineReached, at: now) : actions
     }
 

@@ -169,7 +169,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic)
     }
 
-    /// Passes `event` to the machine, and performs the resulting actions.
     package func handle(_ event: DispatchMachine.Event) {
         var orders: [RunOrder] = []
         // No `await` may appear here: an event handled between two actions would reorder them.
@@ -352,9 +351,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
     ) async {
         let byJob = Dictionary(grouping: items, by: \.job).sorted { $0.key < $1.key }
         var split = BatchSplit<[ClaimItem], ArraySlice<ClaimOutcome>>(byJob.map(\.value))
-        split.record(.failure(refusal))
+        split.record(.failure(refusal))  // The whole claim has failed, so begin with its halves.
         let results = await split.finish { part throws(StoreError) in
             let id = RequestID.random
+            // The store returns one flat list of outcomes, which is cut into one slice per job.
             var outcomes = try await repeatingUnknownOutcome { () throws(StoreError) in
                 try await send(Array(part.joined()), as: id, session)
             }[...]
@@ -382,7 +382,7 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         claimCounts.items += items.count
         let outcomes = try await store.claimWithInputs(session, id: id, items: items)
         for case .taken in outcomes { claimCounts.lost += 1 }
-        // A claim that is won without runs may have created pending starts instead.
+        // An item with a flow (`snapshot`) that is won without runs may have added pending starts.
         if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
             notify(.triggered)
         }

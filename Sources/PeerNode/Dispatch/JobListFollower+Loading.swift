@@ -63,7 +63,7 @@ package enum ListColumns {
         var counts = (read: 0, unreadable: 0)
         var isFirst = true
         @Sendable func entries(from start: Int64?, known: Set<Int64>) async throws -> EntryPage? {
-            guard let start else { return nil }
+            guard let start else { return nil }  // The previous page was the last.
             return try await replica.entries(from: start, limit: limit, known: known)
         }
         var next = try await entries(from: 0, known: [])

@@ -10,7 +10,6 @@ internal import Vocabulary
 protocol JobListConsumer: Sendable {
     /// Applies an event about jobs or calendars.
     func update(_ event: SchedulerEvent) async
-    /// Removes every calendar that is not in `kept`.
     func removeCalendars(allBut kept: Set<ObjectKey>) async
     /// Sets whether this node is draining, and so takes no new runs.
     func drain(_ isDraining: Bool) async

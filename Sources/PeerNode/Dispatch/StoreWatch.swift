@@ -72,7 +72,7 @@ package struct StoreWatch: Sendable {
             // Report pending starts before fetching edits, which may take long.
             if pulse.pendingStarts != last?.pendingStarts { await notify(.pendingStarts) }
             if let last, last.head != pulse.head { lastEditAt = SystemClock.monotonic }
-            lag = await follow(pulse.head, lag)
+            lag = await follow(pulse.head, lag)  // This may fetch the missing edits.
             let isCaughtUp = await isCaughtUp(with: pulse.head, last: last?.head)
             if let isStale = freshness.update(isCaughtUp: isCaughtUp, at: SystemClock.monotonic) {
                 await notify(.stale(isStale))

@@ -120,7 +120,7 @@ struct SuccessorForecast: Sendable {
         var entry = entry(of: order, cursor: scheduler.cursor(of: order.grant.key.job))
         entry.hasFollowers = !links.followers.isEmpty
         entry.updateExclusion(for: order.spec)
-        entry.isFollowedAfterLoss = entry.hasFollowers
+        entry.isFollowedAfterLoss = entry.hasFollowers  // Assumed until it is looked up.
         if entry.hasFollowers, !order.spec.isFollower { unsurveyed.insert(order.grant.key.job) }
         entry.successorAt = forecast(for: entry, &scheduler, now) ?? .epoch
         entries[order.grant.run] = entry
@@ -252,6 +252,7 @@ struct SuccessorForecast: Sendable {
         case .nothing: return .endOfTime
         case .takeoverRuns: return .epoch
         case .chain:
+            // A chain that is unknown, busy or was just busy may reach this job at any time.
             guard let chain = entry.chain, let idleAt = chain.idleAt, !chain.wasBusy else {
                 return .epoch
             }
@@ -260,8 +261,9 @@ struct SuccessorForecast: Sendable {
             let latest = max(key.scheduledTime, decided)
             next = scheduler.nextStart(of: chain.first, after: latest, at: now)
         case .ownJob(let queues):
-            // The cursor (the last scheduled time handled) may have passed starts that are queued
-            // but not yet seen here, so a job that queues ignores its advance.
+            // The successor is the first start after `decided`. The cursor (the last scheduled time
+            // handled) may have passed starts that wait but are not yet seen here, so a catch-up
+            // run counts from its own time, and a job that queues ignores the cursor's advance.
             var decided = entry.grant.cause == .catchUp ? key.scheduledTime : entry.cursorAtStart
             if !queues, let cursor = scheduler.cursor(of: key.job), cursor > entry.cursorAtStart {
                 decided = cursor

@@ -138,7 +138,8 @@ struct TimerQueues: Sendable {
         queues[job]?.expected = (timers.counts[.waiting] ?? 0) * buckets / TimerBuckets.count
         // A timer is never due before it is set, but its commit may come a little later.
         self[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
-        // Skipped timers may have stopped waiting for their build. Finish the current pass first.
+        // Skipped timers may have stopped waiting for their build, so they are scanned again,
+        // unless the last claim was still skipping more of them.
         if case .build? = queues[job]?.hold?.obstacle { return }
         self[job]?.skipped = nil
     }
@@ -244,6 +245,7 @@ struct TimerQueues: Sendable {
             queue.hold = (outcome.obstacle, outcome.clock)
         } else if outcome.obstacle != nil, let next {
             queue.hold = (outcome.obstacle, next)
+            // The next claim asks for well over what this one won, so that its size can recover.
             queue.limit = min(Self.batchLimit, 4 * outcome.grants.count + 16)
         }
         // A worker of a newer build may arrive at any time.

@@ -36,7 +36,7 @@ struct OrderQueue {
         byTenant[order.name.tenant, default: []].append(order)
     }
 
-    /// The orders to send next, which stay queued until they are removed.
+    /// The orders to send next, an equal share from each tenant in turn; they stay queued.
     var next: [RunOrder] {
         let tenants = turns.waiting.prefix(Self.batch)
         var queues = tenants.compactMap { byTenant[$0]?.prefix(Self.batch / tenants.count) }
@@ -63,6 +63,7 @@ struct OrderQueue {
 
     private mutating func endTurn(of tenant: String) {
         var rest = byTenant.removeValue(forKey: tenant) ?? []
+        // Drop the removed orders at the front. A tenant with orders left goes to the back.
         while let first = rest.first, !contains(first.grant.run) { rest.removeFirst() }
         turns.remove(tenant)
         if !rest.isEmpty {

@@ -163,7 +163,7 @@ package actor RunnerConnection: EventLoopActor {
             return send(.kill(order), after: [order.run])
         }
         guard let waiting = ordered[order.run], queue.remove(waiting) else {
-            return send(.kill(order))
+            return send(.kill(order))  // The run is not waiting in the queue.
         }
         end(waiting, as: .killed, because: Reasons.endings.killed(order.author))
         sendDeferredRequests()
@@ -250,7 +250,7 @@ package actor RunnerConnection: EventLoopActor {
     /// twice a second.
     func checkSilence() -> Bool {
         guard shutdown == nil else { return false }
-        if liveness.tick() { send(.ping(replies.add(nil))) }
+        if liveness.tick() { send(.ping(replies.add(nil))) }  // No caller awaits the reply.
         return liveness.isSilent
     }
 
@@ -470,6 +470,7 @@ package actor RunnerConnection: EventLoopActor {
         replies.failAll()
         guard case .connecting(let failures) = link else { return }
         guard shutdown == nil else { return stopOnceLeasesHaveEnded() }
+        // Without failures, a ready runner was lost, and the node reconnects at once.
         guard failures == 0 else { return connectLater(failures: failures) }
         log.warning("runner.gone")
         connect()
@@ -525,7 +526,7 @@ package actor RunnerConnection: EventLoopActor {
         var report = received
         let listed = known.removeValue(forKey: report.run)
         let own = ordered.removeValue(forKey: report.run)
-        // The order of a previous process's run must precede that run's report.
+        // In a handshake, announce a run of the node's previous process before reporting its end.
         if !isReady, own == nil, let listed { notify(.known([listed])) }
         let order = own ?? listed
         if runner.version < 4 { report.recordIgnoredInterpreter(of: order?.spec.task) }
@@ -534,6 +535,7 @@ package actor RunnerConnection: EventLoopActor {
         return report
     }
 
+    /// Ends the handshake: adopts the runner's runs, and sends the state and orders that it lacks.
     private func becomeReady() {
         guard let channel = link.channel else { return }
         link = .ready(channel)

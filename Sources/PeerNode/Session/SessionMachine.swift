@@ -156,7 +156,7 @@ package struct SessionMachine: Equatable, Sendable {
             return becomeLive(session, sentAt: sentAt, at: now)
 
         case (.opening, .openRefused), (.opening, .openFailed):
-            if event == .openRefused { wroteAt = now }
+            if event == .openRefused { wroteAt = now }  // A refusal answers a write too.
             return openRefused(at: now)
 
         case (.live(let ours), .renewed(let session, let sentAt)):
@@ -245,7 +245,7 @@ package struct SessionMachine: Equatable, Sendable {
     }
 
     private mutating func abandon(_ session: SessionID, at now: MonotonicInstant) -> [Action] {
-        // After an extension its tasks are told to stop only now, so this node must wait for them.
+        // After an extension its tasks stop only now; this promise delays taking over their runs.
         _ = takeovers.promise(to: session, at: now)
         return abandonSession()
     }
@@ -389,7 +389,7 @@ extension SessionMachine {
         if let unrenewedSince, unrenewedSince.duration(to: now) >= settings.term / 25 {
             confirmedOutageAt = now
         }
-        // The nodes do not all get the store back at the same moment.
+        // An outage counts for one more term, since nodes do not get the store back all at once.
         guard let confirmedOutageAt, confirmedOutageAt.duration(to: now) < settings.term else {
             return unrenewedSince == nil ? handle(.renewNow, at: now) : []
         }

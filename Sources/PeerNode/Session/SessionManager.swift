@@ -77,7 +77,7 @@ actor SessionManager: EventLoopActor {
 
     /// Reads the other sessions early if one of the `nodes` that have a session is new.
     ///
-    /// A peer that this node has not listed would take its runs over only after minutes.
+    /// A peer missing from this node's `PeerList` would wait minutes to take over this node's runs.
     func observeNow(ifNewAmong nodes: [NodeName]) {
         let known = exchange(&gossipedNodes, with: Set(nodes))
         if current != nil, !known.isSuperset(of: nodes) { work.post(.observe) }
@@ -187,6 +187,7 @@ actor SessionManager: EventLoopActor {
                     limit: limit,
                     sparing: spared
                 )
+                // A run in a Pod outlives its node and stays open, so it is not reported.
                 if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
                 if lost.count < limit { return jobs }
             }

@@ -138,8 +138,7 @@ final class SpanExporter: Sendable {
         return (spans, items.count)
     }
 
-    /// Reads a run's span; `nil` if its record is gone or corrupt, or another node took it over and
-    /// sent it.
+    /// Reads a run's span; `nil` if its record is gone or corrupt, or a takeover sent the span.
     private func span(of id: RunID) async throws -> RunSpan? {
         do {
             guard let run = try await read(id),

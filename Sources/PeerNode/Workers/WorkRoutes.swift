@@ -17,7 +17,6 @@ internal import Workers
 ///
 /// - SeeAlso: `docs/reference/worker-protocol.md`.
 final class WorkRoutes: Sendable {
-    /// How many runs' nodes are remembered.
     private static let ownerCacheLimit = 10_000
 
     private let node: NodeContext
@@ -68,8 +67,8 @@ final class WorkRoutes: Sendable {
         let poll = try WorkPoll(inReport: document, tenant: call.tenant)
         try node.caller(of: call).requireWorkerAccess(of: report.worker.app.name)
         try await node.broker.admit(report)
-        // Opened first, so that the claim overlaps with the runner's work. If it is refused, the
-        // worker gets no offers, and learns the reason from its next poll.
+        // A report may include a poll, opened first so that its claim overlaps with the runner's
+        // work. If it is refused, the worker gets no offers and learns why from its next poll.
         var pending: PollBody?
         // Waiting for offers delays runs that ask to start; skip it if they outnumber free slots.
         if let poll, report.items.count(where: \.asksToStart) <= poll.slots.free {
@@ -78,7 +77,7 @@ final class WorkRoutes: Sendable {
             }
         }
         var (response, others) = await node.broker.handle(report, isDirect: true)
-        // The worker may not wait for other nodes, and would then never see its offers.
+        // Cancel the poll: a worker that stops waiting for other nodes would never see its offers.
         if !others.isEmpty { pending.take()?.cancel() }
         var itemsByOwner: [NodeName: [WorkReport.Item]] = [:]
         for item in others {
@@ -97,7 +96,7 @@ final class WorkRoutes: Sendable {
             for await part in group { response.merge(part) }
         }
         for item in others where response.runs[item.run.text] == WorkResponse.refusal {
-            // Without an entry for the run, the worker repeats its report.
+            // The run may be lost. If this check fails, the worker gets no entry and retries.
             response.runs[item.run.text] = await ifSuccessful {
                 try await answerLate(item, from: report.worker)
             }
@@ -106,7 +105,7 @@ final class WorkRoutes: Sendable {
         return .json(response.value.with(["offers": .array(offers)]))
     }
 
-    /// Returns the response to an `item` that the runners have refused, since its run may be lost.
+    /// Answers a refused `item` of a lost run: cancels it if it still runs, or records its end.
     private func answerLate(_ item: WorkReport.Item, from worker: WorkerID) async throws -> Value {
         guard item.state != .started, let run = try await node.store.anyRun(item.run),
             let spec = try await node.replica.jobSpec(of: run.key.job)

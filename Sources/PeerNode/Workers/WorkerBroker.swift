@@ -84,6 +84,7 @@ actor WorkerBroker: EventLoopActor {
                 $0.stepSoon()
             }
         }
+        // If the response is not sent in full, the runs offered in it are queued again.
         return PollBody(offers) { [number = pollCount] in
             self.loop.call {
                 self.assumeIsolated {
@@ -125,7 +126,7 @@ actor WorkerBroker: EventLoopActor {
         } else if report.isLeaving {
             machine.handleLeaving(of: report.worker, at: SystemClock.monotonic)
         }
-        if report.isLeaving || ticks == nil { stepSoon() }
+        if report.isLeaving || ticks == nil { stepSoon() }  // A step restarts the periodic timer.
         var own = modified(report) { $0.items = [] }
         var others: [WorkReport.Item] = []
         var response = WorkResponse()
@@ -141,6 +142,7 @@ actor WorkerBroker: EventLoopActor {
         if !own.items.isEmpty {
             response.merge(await runner.forward(report: own.value, of: own.items.map(\.run)))
         }
+        // With `go`, the worker owns the run, so it is no longer offered.
         for (run, entry) in response.runs where entry["go"] == true { machine.remove(RunID(run)) }
         return (response, others)
     }

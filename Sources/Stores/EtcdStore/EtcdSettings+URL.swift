@@ -8,7 +8,6 @@ extension EtcdSettings {
     private static let defaultPort: UInt16 = 2_379
     private static let prefixByteLimit = 200
     private static let hint = "Example: etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
-    /// The names of the URL's options.
     package static let options = ["tls", "ca", "cert", "key", "quota", "compact"]
 
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
@@ -53,6 +52,7 @@ extension EtcdSettings {
                 throw Self.invalid("unknown option \(name); the options are \(known)")
             }
         }
+        // The identity is empty unless `ca`, `cert` or `key` was given.
         guard isEncrypted || identity == HTTPIdentity() else {
             throw Self.invalid(
                 "the options ca, cert and key need encryption; write etcds:// or tls=true"

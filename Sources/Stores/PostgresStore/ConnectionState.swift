@@ -69,7 +69,6 @@ final class ConnectionState: Sendable {
         pool.closeAll()
     }
 
-    /// Lets the threads use the store again.
     func resume() {
         state.withLock { $0.suspendReason = nil }
     }

@@ -21,8 +21,7 @@ enum WriteCounter: Equatable {
 ///
 /// Rows are written in the order in which all callers lock them: the jobs' rows (cursors), their
 /// runs and pending starts, the session, then the store's own row. If a row has changed since the
-/// decision was made, its statement writes NULL to a NOT NULL column, which aborts the whole
-/// transaction.
+/// decision was made, its statement writes NULL to a NOT NULL column, aborting the transaction.
 struct DeltaWriter {
     private let before: StoreModel
     /// The version of each job's row when it was read, which must still hold when it is written.
@@ -238,6 +237,7 @@ struct DeltaWriter {
         let ended = changed.filter { !$0.record.state.isOpen }
         let closed = ended.filter { before.openRuns.contains($0.record.id) }
         let reported = ended.filter { before.runs[$0.record.id]?.record.state == .lost }
+        // Rewrite the kill order of each changed open run, and of new runs that already have one.
         let killed =
             changed.filter { $0.record.state.isOpen } + opened.filter { $0.record.kill != nil }
         let unwatched = changed.filter(\.record.isUnwatched).map(\.record.id)

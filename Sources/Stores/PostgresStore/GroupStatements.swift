@@ -15,6 +15,7 @@ enum GroupStatements {
         LATERAL (SELECT job, name, at FROM group_turn WHERE \(TimerStatements.isClaimable)
             ORDER BY at, mark LIMIT most FOR UPDATE SKIP LOCKED) AS due
         """
+    /// Per group, with `place` counted from 1: its running count and first `most` waiting timers.
     private static let readFronts = """
         SELECT place, running, waiting.*
         FROM unnest($1::text[], $2::text[], $3::int8[]) WITH ORDINALITY
@@ -89,14 +90,13 @@ extension StoreDelta {
             LATERAL (SELECT ctid AS location FROM group_turn WHERE mark=hash AND job||''=uid
                 AND name=own ORDER BY mark, job, name LIMIT 1) AS found))
         """
-    /// It locks the row even where the earlier time stays.
+    /// Moves each turn earlier but never later; the row is locked even if its time stays.
     private static let requestTurns = """
         INSERT INTO group_turn(mark, job, name, at)
         SELECT * FROM unnest($1::int8[], $2::text[], $3::text[], $4::int8[])
         ON CONFLICT (mark, job, name) DO UPDATE SET at=excluded.at WHERE excluded.at<group_turn.at
         """
 
-    /// The statements that write the delta's changes to groups.
     func groupSteps(from slice: Slice) -> [Step] {
         func columns(_ entries: [GroupEntry]) -> [Parameter] {
             [

@@ -31,7 +31,7 @@ struct HistoryTables {
         if kind.first?.flag(0) == true,
             try client.sweepUnlessLocked([.once(Self.conversion)]) == nil
         {
-            return
+            return  // The tables are still partitioned, and another process has locked them.
         }
         // The conversion drops empty partitions, so they are listed after it.
         let partitions = try client.read(
@@ -84,8 +84,7 @@ struct HistoryTables {
         """
     }
 
-    /// SQL that replaces the partitioned tables in the catalog only, and drops never-used
-    /// partitions.
+    /// SQL that replaces the partitioned tables in the catalog only, and drops empty partitions.
     ///
     /// `failure` lists every failed run that may be its job's newest. A trigger fills it, so that
     /// it includes runs written by members of earlier releases.

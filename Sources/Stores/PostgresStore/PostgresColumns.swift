@@ -138,7 +138,6 @@ extension JobCursor {
     /// The columns that claims and finishes change, and the row version (`turn`) that they read.
     static let moveColumns = ColumnList("uid text, at int8, fence int8, open int8, turn int8")
 
-    /// Returns the values of ``moveColumns``.
     func move(in turn: Int64?) -> [Parameter] {
         [.text(uid), .instant(at), .integer(fence.rawValue), .integer(open), .integer(turn)]
     }

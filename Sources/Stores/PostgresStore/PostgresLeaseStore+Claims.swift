@@ -56,7 +56,9 @@ extension PostgresLeaseStore {
         return cache.slice(for: session, items, settings)
     }
 
-    /// SQL for the clock, a request's recorded outcome, and a session; always returns one row.
+    /// SQL for the clock, the outcome of request `$2` and session `$1`; always returns one row.
+    ///
+    /// The last column is a dummy for the session's number of open runs.
     private static let claimantQuery = """
         SELECT \(SliceQuery.clock(3)), r.outcome, s.id, s.node, s.boot_id, s.pid, s.address,
         s.beat + t.beats, s.term_ms, s.live, 0::int8 FROM (SELECT 1) AS one
@@ -93,12 +95,13 @@ extension PostgresLeaseStore {
         let results = try extend(&slice, with: reads)
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
         let packed = results[claimantIndex].first?.bytes(1)  // The recorded outcome, if any.
+        // An item that is no longer claimable may have been won by an earlier attempt.
         let areAllClaimable = items.allSatisfy { slice.model.isStillClaimable($0) }
         if packed != nil || !areAllClaimable {
             try recoverOutcomes(packed, session, id, items, &slice)
         }
         if !slice.isRepeated {
-            try addQuotas(results[reads.count - 1], lockMode, &slice)
+            try addQuotas(results[reads.count - 1], lockMode, &slice)  // From `limitedTenants`.
             try loadOverlapState(items, &slice)
             try addCalendars(items, &slice)
         }
@@ -178,7 +181,7 @@ extension PostgresLeaseStore {
         USING (tenant, name, epoch, sequence) WHERE kind='calendar'
         """
 
-    /// Restores this request's outcomes if it was already applied.
+    /// Restores an already applied request's outcomes from `packed`, or else from its runs.
     private func recoverOutcomes(
         _ packed: [UInt8]?,
         _ session: SessionID,

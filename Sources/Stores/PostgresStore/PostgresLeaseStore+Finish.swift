@@ -91,7 +91,7 @@ extension PostgresLeaseStore {
             var slice = Slice(settings: settings)
             // Add the session first; the other rows matter only if its runs are ours to close.
             try reads[1].add(&slice, results[1])
-            // An earlier commit ended the session; its runs are left to the node that takes over.
+            // If the session ended before this call, its runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isLaterBatch else {
                 slice.isRepeated = slice.model.sessions[session] != nil
                 return slice

@@ -60,6 +60,7 @@ extension PostgresLeaseStore {
         return try identity()
     }
 
+    /// Moves the store to an epoch above both its own and `$1`, and returns that epoch.
     private static let beginEpoch = """
         UPDATE meta SET epoch=greatest(epoch, head_epoch, $1)+1,
         head_epoch=greatest(epoch, head_epoch, $1)+1, floor=sequence, writes=writes+1,
@@ -68,7 +69,8 @@ extension PostgresLeaseStore {
 
     /// Returns statements that end all sessions and runs, and skip all work up to `now`.
     ///
-    /// Session IDs, pending start IDs and fencing tokens are raised to at least `numbers`.
+    /// Pending starts with one of `causes` become skips, as does each job's time from its cursor to
+    /// `now`. Session IDs, pending start IDs and fencing tokens are raised to at least `numbers`.
     private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()
         // This selects each column of an open run, but parameters for its state, reason and end.

@@ -55,7 +55,7 @@ extension PostgresLeaseStore {
         // Result 2 is the row of `state`; it has an outcome if this request has already committed.
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
-        let sequence = reader.number() ?? -1
+        let sequence = reader.number() ?? -1  // The outcome is the commit's sequence number.
         let rows = try client.roundTrip(Self.batches(after: sequence - 1, limit: 1))
         slice.model.batches = try Self.batches(rows[0], rows[1])
         slice.model.requests[id] = .commit(UInt64(clamping: sequence))
@@ -67,7 +67,7 @@ extension PostgresLeaseStore {
     private func slice(_ columns: inout RowReader) -> Slice? {
         var slice = Slice(settings: settings)
         slice.now = columns.instant()
-        columns.ignoreColumn()
+        columns.ignoreColumn()  // The request's recorded outcome.
         slice.model.head = columns.position()
         slice.model.epoch = UInt32(clamping: columns.integer())
         slice.model.compactedThrough = UInt64(clamping: columns.integer())
@@ -93,6 +93,7 @@ extension PostgresLeaseStore {
         return try Self.batches(results[1], results[2])
     }
 
+    /// Two queries: the first `limit` commits after `sequence`, and the records that they changed.
     private static func batches(after sequence: Int64, limit: Int64) -> [Step] {
         let batches = """
             SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest

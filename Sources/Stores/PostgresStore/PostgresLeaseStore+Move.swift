@@ -28,7 +28,7 @@ extension PostgresLeaseStore: MoveTarget {
                 "SELECT setval('session_id', $1, false), setval('trigger_id', $2, false)",
                 [.integer(counters.sessions + 1), .integer(counters.pendingStarts + 1)]
             ),
-            // The constraint also keeps nodes of older releases from opening a session mid-move.
+            // Replace any earlier move's constraint. It bars new sessions, even by older releases.
             Self.admitSessions,
             .once(
                 "ALTER TABLE session ADD CONSTRAINT unfinished_move CHECK(id<=\(counters.sessions))"

@@ -31,7 +31,7 @@ extension PostgresLeaseStore {
     }
 
     private func loadStart(_ job: ObjectKey, _ id: RequestID, _ author: String) throws -> Slice {
-        // Past runs cannot collide. The 10 s allow for reading the clock twice; `clock` is $4.
+        // Only a recent run can have the start's time. 10 s allow for reading the clock ($4) twice.
         let isRecent =
             "\(SliceQuery.isOfJob)\nAND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)"
         let reads: [SliceRead] = [

@@ -52,7 +52,7 @@ extension PostgresLeaseStore {
         )
     }
 
-    /// SQL that deletes the events before a time, except the newest of them.
+    /// SQL that deletes the events before a time, but keeps the newest as a point to resume from.
     private static let deleteEvents = """
         DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<(
             SELECT number FROM event WHERE at>=$1 ORDER BY number LIMIT 1))
@@ -101,7 +101,7 @@ extension PostgresLeaseStore {
         // Visit the jobs that ran recently, and one page (`slice`) of all jobs. `advance` splits
         // them into batches, and remembers where the next call's page starts.
         for jobs in pruneSchedule.advance(over: slice, active: active) {
-            let horizon = now + Instant.aheadTolerance
+            let horizon = now + Instant.aheadTolerance  // Runs that ended later are ignored.
             let step = Step(sql, [.instant(now), .texts(Array(jobs)), .instant(horizon)])
             let ids = try client.sweep([step])[0].all("a run") { $0.text() }
             for page in ids.slices(ofAtMost: RunPruneSchedule.pageSize) {
@@ -173,6 +173,7 @@ extension PostgresLeaseStore {
     /// Deletes all but the newest `kept` commits from the job list's change log.
     private func pruneBatches(keeping kept: Int) throws(StoreError) -> Int {
         let least: [Parameter] = [.integer(max(1, kept))]
+        // `floor` is the last pruned commit; it is raised first, and the rows up to it are deleted.
         let gone = "sequence<=(SELECT floor FROM meta WHERE sequence>$1)"
         return try sweep([
             Step("UPDATE meta SET floor=greatest(floor, sequence-$1) WHERE sequence>$1", least),

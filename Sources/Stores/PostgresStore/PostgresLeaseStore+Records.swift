@@ -19,7 +19,7 @@ extension PostgresLeaseStore {
 
     package func runs(_ filter: RunFilter) throws(StoreError) -> [RunRecord] {
         var conditions: [String] = []
-        var values: [Parameter] = [.integer(bounded(filter.limit))]
+        var values: [Parameter] = [.integer(bounded(filter.limit))]  // `$1` is the limit.
         func require(_ condition: String, _ value: Parameter?) {
             guard let value else { return }
             values.append(value)
@@ -27,7 +27,7 @@ extension PostgresLeaseStore {
         }
         require("tenant=", filter.tenant.map { .text($0) })
         if filter.isByScheduledTime, let job = filter.job {
-            // As in `newestRuns(of:)`, a range leaves the planner only the index by job.
+            // This means `uid=job AND instant<=end`, in a form that only the index by job fits.
             values += [.text(job), .instant(filter.through ?? .endOfTime)]
             let (uid, end) = (values.count - 1, values.count)
             conditions.append("uid>=$\(uid) AND (uid, instant)<=($\(uid), $\(end))")

@@ -11,7 +11,7 @@ internal import Vocabulary
 extension PostgresLeaseStore {
     typealias TimerResult = Result<TimerOutcome, StoreError>
 
-    /// The timers at which a shared commit is full, since its fixed costs no longer matter.
+    /// The number of timers that fill a shared commit; with that many, its fixed costs are small.
     private static let timersPerCommit = 250.0
 
     package nonisolated func timers(
@@ -36,7 +36,7 @@ extension PostgresLeaseStore {
 
     package func timerPage(_ query: TimerQuery, bytes: Int) throws(StoreError) -> TimerPage {
         let rows = try client.read([TimerStatements.step(for: query, bytes: bytes)])[0]
-        let isCut = rows.map { $0.integer(3) == 1 }.contains(true)
+        let isCut = rows.map { $0.integer(3) == 1 }.contains(true)  // 1 marks the size limit.
         return TimerPage(try rows.all("a timer") { $0.timer() }, isCut: isCut)
     }
 
@@ -44,6 +44,7 @@ extension PostgresLeaseStore {
         let rows = try client.read(TimerStatements.summary, [clock])
         var summary = TimerSummary(at: rows.clock)
         _ = rows.map { row in
+            // The columns are: clock, job, state, count, first time, tenant, name, two group times.
             guard let job = row.text(1), let state = row.integer(2).flatMap(TimerState.init) else {
                 return
             }
@@ -61,7 +62,7 @@ extension PostgresLeaseStore {
         return summary
     }
 
-    /// Executes the first of `orders` with those that can join it; the others get `nil`.
+    /// Executes the first of `orders` with those that can join it, one per job; the rest get `nil`.
     ///
     /// They keep the order of their arrival, by which jobs take turns in a pool. A transaction that
     /// is refused is split, so that one job's trouble fails no other.
@@ -186,6 +187,7 @@ extension PostgresLeaseStore {
         if !slice.model.groupTurns.isEmpty { try loadGroups(for: grouped, into: &slice) }
         keepAsBasis(slice, for: orders[0], requestedAt: requestedAt)
         let large = Set(slice.model.timers.values.lazy.filter(\.isLarge).map(\.id.job))
+        // Note for the next call which jobs need their tenant's lock, and which have large timers.
         for uid in orders.map(\.job) {
             limitedTimers[uid] = slice.model.jobs[uid].flatMap { job in
                 let tenant = job.cursor.name.tenant

@@ -16,7 +16,7 @@ struct WriteCall<Output> {
     var tenants: Set<String> = []
     /// Whether the call combines several callers' orders, and so must not lock several tenants.
     var isBatch = false
-    /// Whether the caller sets aside what the store refuses, so that it need not wait for a lock.
+    /// Whether a lock timeout throws `refused`, so that the caller retries without the locked row.
     var isSplitIfRefused = false
     /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
@@ -24,7 +24,6 @@ struct WriteCall<Output> {
     let decide: (inout StoreModel, Instant) throws(StoreError) -> Output
 }
 
-/// The result of applying a call to a slice.
 private struct Decision<Output> {
     let result: Output
     let delta: StoreDelta
@@ -115,7 +114,7 @@ extension PostgresLeaseStore {
 
     private static let attemptLimit = 6
 
-    /// The statement that keeps `call` from waiting for a lock, while somebody is sitting on one.
+    /// Shortens the lock timeout of a call that can be split, if a lock was recently found stuck.
     private func lockTimeout<Answer>(for call: WriteCall<Answer>) -> [Step] {
         guard call.isSplitIfRefused, client.shared.stuckLock.isLikely else { return [] }
         return [.setLocal("lock_timeout", to: StuckLock.timeout)]
@@ -220,6 +219,7 @@ extension PostgresLeaseStore {
                 ]
                 : [.begin] + allocate + [.rollback]
             let rows = try client.roundTrip(steps)  // `rows[2]` has the last allocated id.
+            // Set the counter just below the first allocated id, so that the model counts from it.
             slice.model.counters.pendingStarts =
                 (rows[2].first?.integer(0) ?? 0) - new.pendingStarts
         }

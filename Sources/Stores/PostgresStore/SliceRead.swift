@@ -20,7 +20,7 @@ struct SliceRead {
         Self(step: Step(SliceQuery.cursors(where: condition, mode), values)) { slice, rows in
             for (job, turn) in try rows.all("a job", { ($0.job(), $0.integer()) }) {
                 slice.model.add(job)
-                slice.turns[job.uid] = turn
+                slice.turns[job.uid] = turn  // The version of the job's row.
             }
         }
     }

@@ -13,8 +13,7 @@ extension Migration {
         created_at bigint NOT NULL, updated_at bigint NOT NULL, author text NOT NULL
         """
 
-    /// The columns of an open or closed run; `by_hand` distinguishes a manual run from a scheduled
-    /// one in the same millisecond.
+    /// A run's columns; `by_hand` tells a manual run from a scheduled one in the same millisecond.
     private static let runFields = """
         id text COLLATE "C" NOT NULL, uid text COLLATE "C" NOT NULL, instant bigint NOT NULL,
         shard bigint NOT NULL, shards bigint NOT NULL, attempt bigint NOT NULL,
@@ -50,6 +49,7 @@ extension Migration {
         autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.2
         """
 
+    /// Creates the tables; `$store_id` is a placeholder, and a "trigger" is a pending start.
     static let first = Migration(
         1,
         """

@@ -63,6 +63,7 @@ struct StoreTables {
                 .once("INSERT INTO migration(number, at) VALUES(\(migration.number), now())")
             )
         }
+        // Each of these two scripts is needed if the last table that it creates is missing.
         if try !hasTable("timer_count") { try server.execute(Migration.additions) }
         if try !hasAdditions() { try server.execute(Migration.groups) }
         // A dump may have an existing store locked, so its conversion is left to maintenance.

@@ -62,6 +62,7 @@ final class ThreadClient {
         generation = shared.generation
         callDeadline = deadline
         do throws(StoreError) { try shared.check(generation) } catch { throw .unavailable(error) }
+        // The first connection identifies the server, which `lockSpace` and `types` depend on.
         guard shared.server == nil else { return }
         _ = try connection()
         release()
@@ -212,7 +213,7 @@ final class ThreadClient {
     }
 
     private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
-        // An urgent caller that has waited until then may use the server's reserved connections.
+        // After this time, an urgent caller may also take the connections that are kept in reserve.
         let spareCheckEnd = ContinuousClock.now + ConnectionPool.urgentWait
         do throws(StoreError) {
             borrowed = try shared.pool.borrow(priority, until: deadline) { () throws(StoreError) in
@@ -243,7 +244,6 @@ final class ThreadClient {
 
     // MARK: Failures
 
-    /// Runs `work`, and converts its failure.
     func withStoreErrors<Value>(_ work: () throws -> Value) throws(StoreError) -> Value {
         do { return try work() } catch { throw storeError(QueryFailure(error)) }
     }
@@ -305,7 +305,7 @@ final class ThreadClient {
         callDeadline = deadline()
         let before = holders()
         guard !before.isEmpty else { return nil }
-        // The server hides the age of other users' transactions, so see which of them last.
+        // The server hides the age of other users' transactions, so keep those that last 100 ms.
         pause(100)
         let lasting = holders().filter { one in
             before.contains { $0.transaction == one.transaction }

@@ -40,9 +40,9 @@ enum TimerStatements {
         return parts.joined(separator: " UNION ALL ") + " ORDER BY at, mark LIMIT $4"
     }
 
-    /// Wraps `sql`, whose rows have a `budget`, so that they end with the one that reaches it.
+    /// Cuts off the rows of `sql` after the one whose body uses up their `budget` of bytes.
     ///
-    /// A 1 marks that row. `octet_length` does not fetch a large value, so the others cost little.
+    /// That row's fourth column is 1. Later rows cost little, as `octet_length` fetches no body.
     private static func bounded(
         _ sql: String,
         by order: String,
@@ -189,7 +189,7 @@ enum TimerStatements {
 
     private static let lockNamedIfFree = bounded(named("FOR UPDATE SKIP LOCKED"), by: "place")
 
-    /// The values for ``named(_:)``, from each job's timers and its budget of bytes.
+    /// The values for ``named(_:)``, from each job's timers and budget; equal hashes count once.
     private static func parameters(for jobs: [(ids: [TimerID], bytes: Int)]) -> [Parameter] {
         var (hashes, uids, budgets) = ([Int64?](), [String?](), [Int64?]())
         for (ids, bytes) in jobs {

@@ -15,7 +15,7 @@ extension SQLiteLeaseStore {
             guard model.isLive(session) == true else { return }
             try file.load(items, into: &model)
             try file.loadQuotas(into: &model)
-            // If every item is still claimable, no earlier attempt of this request has won any.
+            // Only an item that is no longer claimable can have been won by an earlier attempt.
             guard items.contains(where: { !model.isStillClaimable($0) }) else { return }
             if let kept = try file.outcomes(of: id, by: session, items, model) {
                 model.requests[id] = .claim(kept)

@@ -65,12 +65,14 @@ extension SQLiteLeaseStore {
             case .tenant(nil): ("1", [])
             case .tenant(let tenant?): ("tenant=?", [.text(tenant)])
             case .id(let id): ("id=?", [.integer(id.rawValue)])
+            // The uids are passed as one string, with a space before and after each.
             case .repetitions(let jobs):
                 (
                     "\(PendingStartFilter.isRepetition) AND instr(?, ' ' || uid || ' ')>0",
                     [.text(" \(jobs.map(\.text).joined(separator: " ")) ")]
                 )
             }
+        // One extra row shows whether more follow the page.
         let found = try file().pendingStarts(
             where: "\(condition) ORDER BY not_before, id LIMIT ?",
             values + [.integer(bounded(limit) + 1)]

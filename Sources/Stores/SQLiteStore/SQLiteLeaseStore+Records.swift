@@ -133,6 +133,7 @@ extension SQLiteLeaseStore {
 
     /// Deletes closed runs past their job's retention, yielding to claims between pages.
     private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
+        // A pass checks the jobs that have run since the last one, and the next slice of all jobs.
         let since = pruneSchedule.begin(at: now)
         let active = try file().rows(
             Self.activeJobs,

@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension SQLiteLeaseStore {
     package func openSession(_ node: NodeIdentity, term: Duration) throws(StoreError) -> SessionID {
-        var opened: SessionID?
+        var opened: SessionID?  // The session whose lock is dropped if the commit fails.
         do throws(StoreError) {
             return try write { file in
                 let now = settings.clock()

@@ -84,6 +84,7 @@ extension StoreFile {
         for id in order.ids where remaining > 0 {
             let before = remaining
             let named = try timers(id, &remaining)
+            // A timer that does not count against the byte budget has its size refunded.
             if order.countsOnlyLargeTimers, !named.contains(where: \.isLarge) { remaining = before }
             found += named
         }
@@ -115,7 +116,7 @@ extension StoreFile {
     ) throws(StoreError) -> [TimerRecord] {
         switch query {
         case .withHash(let hash):
-            remaining = .max
+            remaining = .max  // This query ignores the byte budget, so its page is never cut.
             let clause = "WHERE mark=? ORDER BY job, key"
             return try timers(clause, [.integer(hash.rawValue)], &remaining)
         case .all(let after, let limit):
@@ -246,7 +247,7 @@ extension StoreFile {
                 .blob(timer.isLarge ? [] : timer.bytes),
             ]
             try run("REPLACE INTO timer VALUES(?, ?, ?, ?, ?, ?)", timer.id.values + rest)
-            guard timer.isLarge else { continue }
+            guard timer.isLarge else { continue }  // The body of a large timer is stored apart.
             try run(
                 "REPLACE INTO large_timer VALUES(?, ?, ?, ?)",
                 timer.id.values + [.blob(timer.bytes)]

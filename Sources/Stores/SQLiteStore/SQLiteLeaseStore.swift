@@ -137,10 +137,10 @@ package actor SQLiteLeaseStore: LeaseStore {
 }
 
 extension SQLiteLeaseStore {
-    /// Refuses a backup that was copied to `path`, beside the log of the file that it has replaced.
+    /// Throws if `path` is a restored backup, but the replaced file's write-ahead log remains.
     ///
-    /// SQLite would apply that log to the backup. A backup is in rollback mode, which a file with a
-    /// log of its own never is.
+    /// SQLite would apply that log to the backup. A backup is recognized by its header, which says
+    /// rollback mode; a file with a log of its own is never in that mode.
     /// <https://www.sqlite.org/fileformat.html#file_format_version_numbers>
     ///
     /// - Precondition: This process has no connection, since closing the file drops all its locks.

@@ -39,7 +39,7 @@ extension StoreFile {
             result = try after.posting(writes, at: now, with: call)
         }
         if after.counters.pendingStarts != before.counters.pendingStarts {
-            // Deciding again gives the same result, but with ids allocated by the store.
+            // New pending starts were added; decide again so that their ids follow the table's.
             before.counters.pendingStarts = try highestID(in: "pending")
             after = before
             result = try after.posting(writes, at: now, with: call)
@@ -80,6 +80,7 @@ extension StoreFile {
             case (false, _): try update(entry.value)
             }
             let record = entry.value.record
+            // `update` does not write the session, which a Pod's run loses until it is taken over.
             if record.isUnwatched {
                 let values: [SQLValue] = [.integer(record.session.rawValue), .text(record.id.text)]
                 try run("UPDATE run SET session=? WHERE id=?", values)

@@ -4,7 +4,6 @@ internal import LockLease
 internal import SQLite
 internal import Vocabulary
 
-/// The store's single row of metadata and counters.
 struct StoreMeta {
     var head: Position
     var storeID: String
@@ -50,7 +49,6 @@ extension StoreFile {
 
     // MARK: Remembered requests
 
-    /// The outcome of an earlier request of this id.
     func recordedOutcome(_ id: RequestID) throws(StoreError) -> PackedReader? {
         try first("SELECT outcome FROM request WHERE id=?", [.text(id.text)]) {
             PackedReader($0.blob(0))
@@ -79,7 +77,7 @@ extension StoreFile {
     /// Deletes expired requests in rare batches; singly, each would cost a claim two synced pages.
     private func pruneRequests(at now: Instant) throws(StoreError) {
         let retention = settings.requestRetention
-        let slack = retention / 16
+        let slack = retention / 16  // Nothing is deleted until a row has been expired this long.
         let due = now - (retention + slack)
         // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }

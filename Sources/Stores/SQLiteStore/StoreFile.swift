@@ -128,7 +128,7 @@ final class StoreFile {
 
     /// Updates the store's counters; a heartbeat is already counted in its session's row.
     private func countWrite() throws(StoreError) {
-        let steps = [!hasRaisedBeat, hasMovedStarts, hasMovedKills]
+        let steps = [!hasRaisedBeat, hasMovedStarts, hasMovedKills]  // One per counter below.
         guard steps.contains(true) else { return }
         try run(
             "UPDATE meta SET writes=writes+?, triggers=triggers+?, kills=kills+?",
@@ -145,6 +145,7 @@ final class StoreFile {
             if error.primaryCode == SQLiteError.inputOutput { throw .unknown("\(error)") }
             throw StoreError(error)
         }
+        // If a file was replaced meanwhile, it is unknown whether a restart would see the commit.
         do { try requireSameFiles() } catch { throw .unknown(error.outageReason ?? "\(error)") }
     }
 
@@ -187,7 +188,6 @@ final class StoreFile {
 
     // MARK: Statements
 
-    /// Runs a statement and hands each row to `row`.
     func rows<Result>(
         _ sql: String,
         _ values: [SQLValue] = [],

@@ -30,6 +30,7 @@ package struct CertificateAuthority: Sendable {
     package init(named name: String, at now: Instant) throws(CertificateError) {
         key = try PrivateKey.random()
         let draft = try Self.draft(name, key.publicPEM, from: now, until: now + Self.lifetime)
+        // The basic constraints are whether it is a CA, and its path length (-1 for none).
         try unsafe GnuTLS.check(
             "create a certificate authority",
             gnutls_x509_crt_set_basic_constraints(draft.pointer, 1, 0),

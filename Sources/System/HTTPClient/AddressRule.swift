@@ -92,7 +92,7 @@ package struct AddressRule: Equatable, Sendable {
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
         // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
-        var best = (length: -1, origin: 0, denies: 0)
+        var best = (length: -1, origin: 0, denies: 0)  // With no match, the address is allowed.
         func consider(_ entries: [Entry], origin: Int) {
             for entry in entries where entry.network.contains(address) {
                 let rank = (entry.network.length, origin, entry.verb == .deny ? 1 : 0)

@@ -9,7 +9,7 @@ struct EasyHandle: ~Copyable {
     private let headers: UnsafeMutablePointer<curl_slist>?
     /// The `CURLOPT_CONNECT_TO(3)` entry `::ADDRESS:`, which replaces the host and keeps the port.
     private let tunnelTarget: UnsafeMutablePointer<curl_slist>?
-    private let mailText: UnsafeMutablePointer<FILE>?
+    private let mailText: UnsafeMutablePointer<FILE>?  // The mail, as an in-memory file.
 
     init(_ call: HTTPCall, route: TransferRoute) {
         guard let made = unsafe curl_easy_init() else { preconditionFailure("out of memory") }
@@ -96,7 +96,7 @@ struct EasyHandle: ~Copyable {
     private func setIdentity(_ identity: HTTPIdentity) {
         if let file = identity.authorities ?? SystemAuthorities.file {
             set(CURLOPT_CAINFO, file)
-            // Debian's curl looks in the system's folder as well.
+            // Clear the folder of authorities, which Debian's curl would otherwise trust as well.
             unsafe ccurl_set_text(pointer, CURLOPT_CAPATH, nil)
         }
         if let text = identity.authorityText {
@@ -163,7 +163,7 @@ struct EasyHandle: ~Copyable {
     }
 
     private func set(_ option: CURLoption, _ text: String) {
-        // Passed as an argument, a short text would be copied to the heap first.
+        // `withCString` avoids the heap copy that passing a short `String` directly would make.
         _ = unsafe text.withCString { unsafe ccurl_set_text(pointer, option, $0) }
     }
 

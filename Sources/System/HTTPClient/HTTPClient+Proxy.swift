@@ -40,7 +40,7 @@ extension HTTPClient {
         var call = call
         if let rule = call.addresses {
             let address = try await checkedAddress(of: url, rule, proxy, call.connectTimeout)
-            // The rule would see neither a redirect nor a second request inside a mislabelled body.
+            // A redirect, or a request hidden in a body with a false length, would bypass the rule.
             call.redirectLimit = 0
             call.headers.removeAll {
                 ["content-length", "transfer-encoding"].contains($0.name.lowercased())

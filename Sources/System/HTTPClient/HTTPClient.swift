@@ -34,9 +34,8 @@ package final class HTTPClient: Sendable {
 
     /// Sends `call`, streams its response to `receive`, and returns when the response ends.
     ///
-    /// `receive` runs on the client's thread, in order, and must be quick because it blocks all
-    /// other transfers. Cancelling the task ends the transfer at once; a chunk in flight may still
-    /// arrive.
+    /// `receive` runs in order on the client's thread, and must be quick as it blocks all other
+    /// transfers. Cancelling the task ends the transfer at once; a chunk in flight may still come.
     package func stream(
         _ call: HTTPCall,
         receive: @escaping @Sendable (HTTPStreamEvent) -> Void

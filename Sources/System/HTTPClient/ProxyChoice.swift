@@ -52,7 +52,7 @@ package struct ProxyChoice: Sendable {
     /// - SeeAlso: libcurl-env(3).
     package init(variables: (String) -> String?) {
         func value(_ name: String) -> String? {
-            // A CGI program gets `HTTP_PROXY` from a request's header.
+            // Ignore `HTTP_PROXY`, which a request's `Proxy` header can set in a CGI program.
             let names = name == "http_proxy" ? [name] : [name, name.uppercased()]
             return names.compactMap(variables).first { !$0.isEmpty }
         }

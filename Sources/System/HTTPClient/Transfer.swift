@@ -271,6 +271,7 @@ final class Transfer {
         let reason = unsafe String(cString: curl_easy_strerror(code))
         if let proxyRefusal { return .cannotConnect(describeRefusal(proxyRefusal)) }
         let isUnreachable = code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT
+        // curl tried to resend a request that may be sent only once, and was stopped.
         if wouldRepeat, isUnreachable || code == CURLE_ABORTED_BY_CALLBACK {
             return .broken("no response arrived")
         }
@@ -299,6 +300,7 @@ final class Transfer {
         case CURLE_OPERATION_TIMEDOUT:
             let limit = order.call.timeout
             let isLimitShorter = limit.map { $0 < order.call.connectTimeout } ?? false
+            // curl has one code for both timeouts, so infer which of them has expired.
             if (easy.isConnected && !isTunnelPending) || isLimitShorter {
                 return .timedOut(after: limit ?? .zero)
             }

@@ -124,7 +124,7 @@ final class TransferLoop: Sendable {
                     keys[number].flatMap { running[$0] }?.resume()
                 }
             }
-            // curl's default, four for each current transfer, closes connections between batches.
+            // Size the cache by the peak: curl's default of four per transfer shrinks when idle.
             mostRunning = max(mostRunning, running.count)
             let idle = min(3 * mostRunning, Self.idleConnectionLimit)
             multi.keepConnections(upTo: running.count + idle)

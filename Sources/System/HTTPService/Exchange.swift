@@ -84,6 +84,7 @@ final class Exchange: Sendable {
             return send(reader.response)
         }
         state.withLock {
+            // With a reader, `receive` prepares it on the first bytes, and then discards the body.
             $0 = State(phase: reader == nil ? .discarding(0) : .reading, reader: reader)
         }
         return .YES
@@ -100,7 +101,7 @@ final class Exchange: Sendable {
             case .discarding(let dropped) where dropped / Self.discardFactor <= limit:
                 state.reader?.read(unsafe Array(bytes))
                 state.phase = .discarding(dropped + bytes.count)
-            case .sending: break
+            case .sending: break  // The request was already refused; ignore the rest of its body.
             case .discarding, .handling, .responded, .feeding, .over: return .NO
             }
             return .YES
@@ -291,7 +292,7 @@ extension HTTPResponse {
         "One of its headers contains a character that HTTP does not allow."
     )
 
-    /// Whether the status is valid, and every header has a valid name and a single-line value.
+    /// Whether the status is valid, names are visible ASCII without `:`, and values are one line.
     ///
     /// - SeeAlso: RFC 9110, sections 5.1 and 5.5.
     fileprivate var isSendable: Bool {

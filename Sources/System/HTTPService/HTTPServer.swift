@@ -81,6 +81,7 @@ package final class HTTPServer: Sendable {
             Unmanaged.passUnretained(service).toOpaque(),
             UInt32(service.settings.maximumConnections),
             seconds,
+            // The memory per connection; the exact header limit is checked for each request.
             service.settings.maximumHeader * 2
         )
         guard let started = unsafe started else { return nil }

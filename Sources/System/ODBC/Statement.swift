@@ -2,14 +2,12 @@
 
 internal import CODBC
 
-/// A column of a result set.
 package struct Column: Equatable, Sendable {
     package let name: String
     /// Whether its values are bytes rather than text.
     package let isBinary: Bool
 }
 
-/// One value of a row.
 package enum Cell: Equatable, Sendable {
     case null
     case text(String, isTruncated: Bool)
@@ -108,7 +106,7 @@ package final class Statement {
                 cells.append(bytes.map { .bytes($0, isTruncated: isTruncated) } ?? .null)
             } else {
                 let (units, isTruncated) = try readChunks(number, of: SQLWCHAR.self, limit)
-                left = max(0, left - (units?.count ?? 0) * 2)
+                left = max(0, left - (units?.count ?? 0) * 2)  // A UTF-16 unit has two bytes.
                 let text = units.map { String(decoding: $0, as: UTF16.self) }
                 cells.append(text.map { .text($0, isTruncated: isTruncated) } ?? .null)
             }
@@ -155,7 +153,7 @@ package final class Statement {
         header = []
         var count: SQLSMALLINT = 0
         try check(unsafe SQLNumResultCols(handle, &count))
-        let limit = Int16(512 / MemoryLayout<Unit>.size)
+        let limit = Int16(512 / MemoryLayout<Unit>.size)  // A name may take 512 bytes.
         for number in stride(from: 1, through: UInt16(clamping: count), by: 1) {
             var name = [Unit](repeating: 0, count: Int(limit))
             var (length, type, digits, nullable): (Int16, Int16, Int16, Int16) = (0, 0, 0, 0)

@@ -67,7 +67,7 @@ package struct CgroupRoot: Equatable, Sendable {
         bestEffort { try group.set("cgroup.subtree_control", to: "+pids") }
     }
 
-    /// Whether processes left behind by runs are still running in this process's cgroup.
+    /// Whether this process's cgroup has any other process, such as one left behind by a run.
     package var hasLeftovers: Bool { CgroupFolder(path: home).processIDs.count > 1 }
 
     /// Creates the parent cgroup for runs, and enables the available controllers.
@@ -185,6 +185,7 @@ package struct CgroupRoot: Equatable, Sendable {
 
     /// Finds the path of a process's cgroup from its `mountinfo` and `cgroup` files; proc(5).
     package static func ownGroup(mounts: String, groups: String) -> String? {
+        // The cgroup2 line is `0::PATH`. In `mountinfo`, the file system type follows " - ".
         let own = groups.split(separator: "\n").first { $0.hasPrefix("0::/") }?.dropFirst(3)
         guard let own else { return nil }
         for line in mounts.split(separator: "\n") {

@@ -38,7 +38,6 @@ package enum EndSignal: Sendable, Hashable {
 
     /// The signal number, as it appears in an exit status.
     package var number: Int32 { self == .kill ? SIGKILL : SIGTERM }
-    /// The signals to send, in order.
     var numbers: [Int32] { self == .kill ? [SIGKILL] : [SIGTERM, SIGCONT] }
 }
 
@@ -127,7 +126,7 @@ package final class ChildProcess: Sendable {
     /// Drains and closes the pipes, even if other processes still hold their write ends.
     package func closeOutput() {
         for stream in ChildStream.allCases {
-            // One pipe holds 64 KB by default, 1 MB at most.
+            // A pipe holds at most 1 MB, which takes 16 reads of 64 KB.
             for _ in 0..<16 { readOnce(stream) }
             if close(stream) { receive(.closed(stream)) }
         }
@@ -155,7 +154,7 @@ package final class ChildProcess: Sendable {
             state.tree.signalGroup(signal)
             return cgroup == nil ? state.tree.members(in: snapshot) : cgroupMembers
         }
-        // Skip the group signalled above: a second TERM would kill cleanup started by the first.
+        // Signal the members outside the child's group; a second TERM would kill its cleanup.
         ProcessTree.signal(signal, (members ?? []).filter { $0.group != processID })
     }
 
@@ -174,7 +173,7 @@ package final class ChildProcess: Sendable {
         }
         guard cgroup != nil || snapshot.isComplete else { return false }
         ChildReaper.reap(processes.filter { $0.processID != processID })
-        return processes.allSatisfy(\.isZombie)
+        return processes.allSatisfy(\.isZombie)  // The list is empty if there is a cgroup.
     }
 
     /// The program names of the child's descendants.
@@ -266,7 +265,7 @@ package final class ChildProcess: Sendable {
     private var kernelReportsExit: Bool {
         var code: Int32 = 0
         var isSignal: Int32 = 0
-        return unsafe clinux_peek_exit(processID, &code, &isSignal) != 0
+        return unsafe clinux_peek_exit(processID, &code, &isSignal) != 0  // An error counts too.
     }
 
     private func reap(_ state: inout State) {

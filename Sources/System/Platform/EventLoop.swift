@@ -196,6 +196,7 @@ package final class EventLoop: SerialExecutor, Sendable {
                 let (start, waiting) = sweep ?? (now, state.readers.count + 2)
                 // The kernel rotates among more ready descriptors than fit into one call.
                 let left = waiting - max(0, Int(count))
+                // A batch that is not full has reported all ready descriptors; -1 is an error.
                 let isSweepComplete = (0..<Self.batchSize).contains(Int(count)) || left <= 0
                 if isSweepComplete { state.polledAt = start }
                 return isSweepComplete ? nil : (start, left)

@@ -14,7 +14,6 @@ package struct HostUser: Equatable, Sendable {
 }
 
 extension HostUser {
-    /// The user id of this process.
     package static var ownID: UInt32 { geteuid() }
 
     /// The user of this process, named by its numeric id if it has no name.
@@ -69,6 +68,7 @@ extension HostUser {
             return userID == 0 || (file.st_mode >> shift) & permission != 0
         }
         guard let real = FileStore.realPath(path) else { return false }
+        // The folders above the file, such as `/a` and `/a/b` for `/a/b/c`, must be searchable.
         let folders = real.indices.dropFirst().filter { real[$0] == "/" }.map { real[..<$0] }
         return has(UInt32(R_OK), on: real)
             && folders.allSatisfy { has(UInt32(X_OK), on: String($0)) }

@@ -7,7 +7,6 @@ internal import Vocabulary
 extension OpenFolder {
     /// A folder that is being emptied.
     private struct Level {
-        /// The folder's name within its parent.
         let name: Name
         /// The parent's `stat`, used to verify `..` on the way back up.
         let parent: stat?
@@ -37,6 +36,7 @@ extension OpenFolder {
 
     private func removeTree(_ top: Name, shownAs shown: String) throws(SystemError) {
         var here = self
+        // A stack for a depth-first walk, whose bottom level is `self` with `top` as its one entry.
         var levels = [Level(name: [], parent: nil, remaining: [top])]
         var failure: Int32?
         while let last = levels.indices.last {

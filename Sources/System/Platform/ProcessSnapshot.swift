@@ -36,8 +36,7 @@ package final class ProcessSnapshot {
         )
     }
 
-    /// Creates a snapshot for use after the runs' reaper has died, when an orphan may have any
-    /// parent.
+    /// Creates a snapshot for use after the runs' reaper has died; an orphan may have any parent.
     package static func forLeftovers() -> ProcessSnapshot {
         let own = getpid()
         return ProcessSnapshot(isStray: { $0.processID != own })
@@ -73,7 +72,6 @@ package final class ProcessSnapshot {
 
     package func children(of parent: Int32) -> [ProcessEntry] { byParent[parent] ?? [] }
 
-    /// Returns `entries` and all their descendants.
     func withDescendants(of entries: [ProcessEntry]) -> [ProcessEntry] {
         var found: [Int32: ProcessEntry] = [:]
         var unvisited: [ProcessEntry] = []

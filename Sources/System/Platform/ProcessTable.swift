@@ -3,7 +3,6 @@
 internal import CLinux
 internal import Glibc
 
-/// One process.
 package struct ProcessEntry: Hashable, Sendable {
     package let processID: Int32
     /// The parent's pid, or 0 if no parent is visible.

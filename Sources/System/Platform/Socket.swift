@@ -14,7 +14,6 @@ package final class Socket: Sendable {
         case failed(Int32)
     }
 
-    /// How many connections may wait to be accepted.
     private static let backlog: Int32 = 128
 
     package let descriptor: Int32

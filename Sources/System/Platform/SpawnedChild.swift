@@ -33,6 +33,7 @@ package struct SpawnedChild: Sendable {
             // `echo >/dev/stderr` reopens the pipe, which by default only its creator may do.
             for pipe in [output, errors] { fchmod(pipe.writing, 0o622) }
         }
+        // Without pidfds, a socket reports the exit. Making it can fail, so it precedes the start.
         let exitSocket = ExitDescriptor.hasPidfd ? nil : try owned.makeExitSocket()
         let descriptors = (input, output.writing, errors.writing)
         guard pending?.begin() != false else { throw .forbidden("the start was cancelled") }
@@ -57,7 +58,7 @@ package struct SpawnedChild: Sendable {
         unsafe plan.cgroup = cgroup
         unsafe plan.has_pidfd = ExitDescriptor.hasPidfd ? 1 : 0
         unsafe plan.announcement = pending?.announcement
-        unsafe plan.mask = command.umask.map { Int32($0) } ?? -1
+        unsafe plan.mask = command.umask.map { Int32($0) } ?? -1  // -1 inherits the umask.
         if let niceness = command.niceness {
             unsafe plan.has_niceness = 1
             unsafe plan.niceness = Int32(niceness)

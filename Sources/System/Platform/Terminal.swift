@@ -54,6 +54,7 @@ package enum Terminal {
         hidden.c_lflag &= ~tcflag_t(ECHO)
         // After a suspension the shell would hand the terminal back with its echo on.
         let suspension = signal(SIGTSTP, SIG_IGN)
+        // Ctrl-C exits without running the `defer` below, so its handler restores the echo.
         let former = signal(SIGINT) { _ in
             var mode = termios()
             _ = unsafe tcgetattr(STDIN_FILENO, &mode)

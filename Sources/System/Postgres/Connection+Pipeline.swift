@@ -43,7 +43,7 @@ extension Connection {
             case let status:
                 defer { unsafe PQclear(result) }
                 if let sql = request.prepares { prepared[sql] = nil }
-                guard status != PGRES_PIPELINE_ABORTED else { break }
+                guard status != PGRES_PIPELINE_ABORTED else { break }  // An earlier step failed.
                 let refused = try unsafe serverError(result, request.work)
                 failure = failure ?? refused
             }
@@ -52,7 +52,7 @@ extension Connection {
                 unsafe PQclear(more)
             }
         }
-        // libpq accepts a missing result, and gives it the status of a fatal error.
+        // The sync's own result comes last; if it is `nil`, libpq gives a fatal error as status.
         let sync = unsafe try nextResult(last, until: deadline)
         let status = unsafe PQresultStatus(sync)
         unsafe PQclear(sync)

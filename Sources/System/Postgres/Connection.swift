@@ -29,9 +29,8 @@ package final class Connection {
     /// Connects to the first host of `address` whose server is of the kind that it wants.
     ///
     /// libpq can try each host and address by itself, but its asynchronous API has no per-host
-    /// timeout, and its other API blocks.
-    ///
-    /// `hostTimeout` applies to each host unless `address` sets one, and `deadline` to them all.
+    /// timeout, and its other API blocks. `hostTimeout` applies to each host unless `address` sets
+    /// one, and `deadline` to them all.
     ///
     /// - Throws: The hosts' failures, with the code of the most informative one.
     package init(
@@ -87,9 +86,9 @@ package final class Connection {
             pg_backend_pid()::int8
             """
         let state = try run([.once(query)], until: deadline)[0].first
-        // A pooler reports a different process id, and its sessions may have been left read-only.
+        // Behind a pooler the pids differ. Its sessions may be left read-only, which is ignored.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
-        let isStandby = state?.flag(0) != false
+        let isStandby = state?.flag(0) != false  // A missing row counts as a standby.
         let refusesWantedWrites = wanted == .writable && isDirect && state?.flag(1) != false
         guard isStandby || refusesWantedWrites else { return }
         let what = isStandby ? "a read-only standby" : "read-only"

@@ -33,7 +33,7 @@ package final class ConnectionPool: Sendable {
 
     private struct State {
         var queue = PoolQueue<Waiter>()
-        /// The idle connections, oldest first; lending the oldest lets the others time out.
+        /// The idle connections by opening time; the oldest is lent, so that newer ones time out.
         var idle: [Entry] = []
         var openCount = 0
         /// How often `closeAll()` was called; a connection from before the last call is not reused.
@@ -211,7 +211,7 @@ package final class ConnectionPool: Sendable {
     package func readNotifications() {
         state.withLock { state in
             guard let index = state.idle.firstIndex(where: { $0.listener != nil }) else { return }
-            Self.putIdle(Self.removeIdle(at: index, &state), &state)
+            Self.putIdle(Self.removeIdle(at: index, &state), &state)  // `putIdle` reads it.
         }
     }
 }

@@ -36,7 +36,7 @@ extension Parameter {
         }
     }
 
-    /// Appends the value to `bytes`, or returns `false` for NULL.
+    /// Appends the value to `bytes`, or returns `false` for NULL, as the `append` helpers below do.
     func encode(into bytes: inout [UInt8]) -> Bool {
         switch self {
         case .integer(let number): bytes.append(number)
@@ -139,7 +139,7 @@ extension [UInt8] {
     /// Appends a length-prefixed value, or the length -1 for NULL.
     private mutating func appendCounted(_ encode: (inout Self) -> Bool) {
         let offset = count
-        append(bigEndian: UInt32.max)
+        append(bigEndian: UInt32.max)  // This is -1, and is overwritten unless the value is NULL.
         guard encode(&self) else { return }
         let length = UInt32(count - offset - 4).bigEndian
         unsafe withUnsafeMutableBytes { buffer in

@@ -53,7 +53,7 @@ package struct ServerAddress: Equatable, Sendable {
         }
     }
 
-    /// Splits a URL; a database may have an `@` in its name, unless another path follows that.
+    /// Splits a URL; if it seems to have no path, an `@` is tried as part of the database's name.
     static func url(_ text: String, options: Set<String>) -> CredentialURL? {
         let url = CredentialURL(text, options: options)
         let withAtInPath = CredentialURL(text, options: options, hasFreePath: true)

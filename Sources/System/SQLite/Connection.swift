@@ -9,7 +9,7 @@ internal import CSQLite
 @safe
 package final class Connection {
     private let handle: OpaquePointer
-    private let logPages: UnsafeMutablePointer<Int32>
+    private let logPages: UnsafeMutablePointer<Int32>  // Written by a callback of SQLite.
     private var cache: [String: Statement] = [:]
 
     /// Turns off memory statistics, which take a process-wide lock for each allocation.
@@ -132,7 +132,6 @@ package final class Connection {
     /// How many rows the last statement changed.
     package var changeCount: Int { unsafe Int(sqlite3_changes(handle)) }
 
-    /// The key of the row last inserted.
     package var lastInsertedRow: Int64 { unsafe sqlite3_last_insert_rowid(handle) }
 
     package var isInTransaction: Bool { unsafe sqlite3_get_autocommit(handle) == 0 }

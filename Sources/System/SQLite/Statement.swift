@@ -2,7 +2,6 @@
 
 internal import CSQLite
 
-/// A value to bind.
 package enum SQLValue: Sendable {
     case null
     case integer(Int64)
@@ -73,7 +72,7 @@ package final class Statement {
         case .null: unsafe sqlite3_bind_null(handle, index)
         case .integer(let number): unsafe sqlite3_bind_int64(handle, index, number)
         case .text(let text):
-            // Passed as an argument, a short text would be copied to the heap first.
+            // `withCString` avoids the heap copy that passing a short `String` directly would make.
             unsafe text.withCString { unsafe bind(text: $0, text.utf8.count, to: index) }
         case .blob(let bytes):
             // A nil pointer would bind NULL, so bind an empty blob explicitly.
@@ -175,12 +174,10 @@ package struct Row: ~Copyable {
     package func text(_ index: Int32) -> String { optionalText(index) ?? "" }
     package func blob(_ index: Int32) -> [UInt8] { unsafe [UInt8](buffer(index)) }
 
-    /// How many bytes a text or blob has.
     package func byteCount(_ index: Int32) -> Int {
         unsafe Int(sqlite3_column_bytes(statement.handle, index))
     }
 
-    /// Appends a text's or blob's bytes to `bytes`.
     package func append(_ index: Int32, to bytes: inout [UInt8]) {
         unsafe bytes.append(contentsOf: buffer(index))
     }

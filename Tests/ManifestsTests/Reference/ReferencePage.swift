@@ -71,6 +71,7 @@ struct ReferencePage {
     /// The page of the fields around `spec`.
     static var ofManifests: String {
         let all = Manifest.shape.mergedFields
+        // Fields of free-form data are those of API responses, which a manifest ignores.
         let passedOver = all.filter { if case .data = $0.shape { true } else { false } }.map(\.name)
         let own = all.filter { !passedOver.contains($0.name) }
         var page = Self()
@@ -108,6 +109,7 @@ struct ReferencePage {
         }
     }
 
+    /// The section with these fields; mappings with equal names and help texts share one.
     private func section(of fields: [FieldDescription]) -> Section? {
         sections.first {
             $0.fields.map { [$0.name, $0.help] } == fields.map { [$0.name, $0.help] }
@@ -115,6 +117,7 @@ struct ReferencePage {
     }
 
     private func blocks(of section: Section, _ subject: Manifest.Subject?) -> [String] {
+        // A nested mapping gets a subheading; the key of a map does not count as nesting.
         let level = section.path.replacing(".NAME", with: "").contains(".") ? "###" : "##"
         let task = subject == .object(.job) ? TaskKind(rawValue: section.path) : nil
         let introduction = [section.holder.help, task?.furtherReading].compactMap(\.self)
@@ -170,6 +173,7 @@ struct ReferencePage {
         }
         return uses.grouped(by: \.field.help).map { group in
             let others = variants.map(\.word).filter { !group.map(\.word).contains($0) }
+            // Name the kinds that have this text, or write "all", or "all but" the only exception.
             let kinds =
                 others.count > 1
                 ? group.map(\.word).listed(with: "and")
@@ -191,6 +195,7 @@ struct ReferencePage {
             .joined(separator: " ")
     }
 
+    /// The paragraph that says which of `fields` exclude each other, if any do.
     private static func choice(among fields: [FieldDescription]) -> [String] {
         let alternatives = fields.filter { ![.optional, .required].contains($0.presence) }
         guard !alternatives.isEmpty else { return [] }
@@ -226,7 +231,7 @@ struct ReferencePage {
 }
 
 extension FieldTrait {
-    /// `nil`: it is nothing that writers of manifests have to know.
+    /// The mark and its explanation, or `nil` if writers of manifests need not know the trait.
     fileprivate var note: (mark: String, meaning: String)? {
         switch self {
         case .tenantDefault: ("tenant", "a [tenant](tenant.md#defaults) may give a default for it.")

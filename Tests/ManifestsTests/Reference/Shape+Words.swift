@@ -47,6 +47,7 @@ extension Shape {
     private static func words(of range: ClosedRange<Int>) -> String {
         if range.lowerBound == .min { return "a whole number" }
         let from = "a whole number from \(range.lowerBound.grouped)"
+        // An upper bound of 2^53 or more is treated as no bound.
         return range.upperBound >= 1 << 53 ? "\(from) on" : "\(from) to \(range.upperBound.grouped)"
     }
 

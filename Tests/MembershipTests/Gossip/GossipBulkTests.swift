@@ -131,6 +131,8 @@ private final class BulkCluster: Sendable {
         try await testCluster.fill("full", start)
         let full = try await testCluster.start("full")
         let history = Mutex(start)
+        // Each commit edits a job somewhere in the list; the step of 37 scatters them. It also
+        // writes a key at the end of the list, every third time as a deletion (`nil`).
         let editing = Task {
             for number in 0..<200 {
                 let batch = history.withLock {
@@ -214,6 +216,7 @@ private final class BulkCluster: Sendable {
         let one = try await testCluster.start("one")
         let two = try await testCluster.start("two", seeds: [one.address])
         _ = await eventually { two.driver.members.count { $0.state == .alive } == 2 }
+        // Equal lists need only this exchange: the root checksum, and the reply that it matches.
         let question = StreamCodec.encode(
             .audit(.root(await one.replica.audit().sums.root, at: history.head))
         )

@@ -33,6 +33,7 @@ struct `Gossip on loopback` {
             let latest = peers.compactMap { $0.list.arrivals[batch.position.revision] }.max()
             slowest.append(began.duration(to: latest ?? began))
         }
+        // The latency is only printed. Of 60 rounds, index 30 is the median and 54 is 90%.
         slowest.sort()
         print(
             "publish to applied on all of \(count): median \(slowest[30].inSeconds * 1_000) ms,",

@@ -43,7 +43,7 @@ final class Gate: Sendable {
     }
 }
 
-/// A copy of the list in memory that remembers when it got where.
+/// A copy of the job list in memory, which records when each revision arrived.
 final class MemoryList: ReplicatedList {
     /// Every read of a page of the whole list passes this gate.
     let pages = Gate()
@@ -52,8 +52,10 @@ final class MemoryList: ReplicatedList {
         var log: [ChangeBatch] = []
         var records: [ObjectKey: ObjectRecord] = [:]
         var position = Position.start
+        /// The revision up to which `log` has been discarded.
         var floor = Revision.zero
         var arrivals: [Revision: MonotonicInstant] = [:]
+        /// The snapshot that is being installed.
         var fresh: MemoryInstallation?
     }
 
@@ -187,6 +189,7 @@ final class MemoryList: ReplicatedList {
             updatedAt: .epoch,
             author: "test"
         )
+        // This is no real hash; it only has to depend on the history so far.
         let digest = Digest(
             high: SeededGenerator.mixed(have.digest.high ^ revision.sequence),
             low: 1

@@ -18,7 +18,7 @@ import Vocabulary
         #expect(open.decrypt(old.encrypt([1])) == .packet([1], under: .first))
         #expect(open.decrypt(new.encrypt([2])) == .packet([2], under: id))
         #expect(old.decrypt(new.encrypt([3])) == .refused(.unknownKey(id)))
-        // A packet that names another key than it was sealed with is nobody's.
+        // A packet that names a key other than the one it was sealed with is refused as foreign.
         var lying = new.encrypt([4])
         // The fourth byte is the key's id.
         lying[3] = KeyID.first.rawValue
@@ -88,7 +88,7 @@ import Vocabulary
         for place in [76, 1_099] {
             #expect(receiver.decrypt(packets[place]) == .refused(.replayed))
         }
-        // One's own, sent back.
+        // A packet that is sent back to its own sender counts as a replay.
         #expect(sender.decrypt(packets[5]) == .refused(.replayed))
     }
 
@@ -105,6 +105,7 @@ import Vocabulary
     @Test func `that query an unknown peer are padded beyond the longest reply`()
         throws
     {
+        // The reply is made as long as possible, with large values in every field.
         let longest = NodeName(String(repeating: "n", count: 127))
         let far = Position(
             revision: Revision(epoch: .max, sequence: .max),
@@ -132,6 +133,7 @@ import Vocabulary
                 if limit >= 256 { #expect(asked.count == PacketFilter.pingLength) }
             }
         }
+        // A packet without a ping is not padded.
         let told = PacketCodec.encode([.signalAck(7)])
         #expect(PacketFilter.paddedIfPing(told, of: [.signalAck(7)], upTo: 1_000) == told)
     }

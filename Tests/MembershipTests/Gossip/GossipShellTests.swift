@@ -27,7 +27,8 @@ struct `A gossip shell` {
             await eventually { peers.allSatisfy { $0.list.current == first.list.current } }
         )
         #expect(peers.allSatisfy { $0.list.records == first.list.records })
-        // A change that the others already have is not forwarded, nor is an old one.
+        // Reports of the present position and of an old one are ignored, and do not keep the next
+        // change from being forwarded.
         for peer in peers { peer.driver.listMoved(to: peer.list.current) }
         peers[1].driver.listMoved(to: .start)
         let next = peers[2].list.next()
@@ -73,7 +74,7 @@ struct `A gossip shell` {
             }
             #expect(chunk.count == 10 && chunk.position == full.list.current)
         }
-        // Both disconnect in the middle, and other peers get their slots.
+        // Neither request fetches more, yet a slot becomes free for a later one.
         #expect(await eventually { if case .chunk? = await ask() { true } else { false } })
         await guest.closeAll()
         await testCluster.stopAll()
@@ -89,7 +90,8 @@ struct `A gossip shell` {
         }
         let peers = testCluster.peers
         #expect(await eventually { peers.allSatisfy { alive($0).count == 4 } })
-        // As with a stopped process: the kernel takes streams, and nobody answers.
+        // The loop of `stopped` is blocked, so its kernel accepts connections but nobody answers,
+        // as after SIGSTOP. `dead` closes its port, and so gets no grace period.
         let goOn = DispatchSemaphore(value: 0)
         let loop = await peers[2].driver.loop
         loop.call { goOn.wait() }

@@ -72,8 +72,9 @@ import Vocabulary
         var outbox = PacketOutbox()
         var sealer = Sealer()
         outbox.add(one, to: addresses[0]) { sealer.seal($0) }
+        // A packet for a peer that is not a member is added already encrypted.
         outbox.add(encrypted: [99], to: addresses[1])
-        // Not merged with the unknown peer's, which may be truncated, nor across it with the first.
+        // Only the last packet can be shared, and never such a one, so `one` is encrypted again.
         outbox.add(one, to: addresses[2]) { sealer.seal($0) }
         let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1], [99], [2]])

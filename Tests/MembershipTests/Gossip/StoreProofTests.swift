@@ -38,6 +38,9 @@ import Vocabulary
         history.commit(bodies: [(MemberDocument.key(of: NodeName(name)), document.body)])
     }
 
+    /// Registers `name` in the store, as a starting process does, and returns the new head.
+    ///
+    /// The member under test is `me`.
     private func register(_ name: String) -> Position {
         store.edit { Self.register(name, in: &$0.history) }
         if name == "me" { proof.registeredAt = store.head.revision }
@@ -79,6 +82,7 @@ import Vocabulary
         commits: Int
     ) async throws {
         _ = register("me")
+        // The peer registers only in the copy, so its position is not in this store's history.
         var copy = store.state.withLock { $0.history }
         Self.register("peer", in: &copy)
         store.edit { $0.history.commitJobs(commits) }

@@ -48,7 +48,8 @@ struct `Stream handshakes` {
         #expect(greeting.bytes.count == StreamHandshake.length)
         #expect(StreamHandshake(greeting.bytes) == greeting)
         #expect(greeting.clusterFingerprint == "0102030405060708")
-        // These bytes have fixed values, and byte 3 is the status.
+        // Bytes 0 to 2 are the magic number and the version, and 5 to 7 are zero. Byte 3 is the
+        // status, and byte 4 is the key's id, which may have any value.
         for place in [0, 1, 2, 5, 6, 7] {
             var damaged = greeting.bytes
             damaged[place] ^= 0x80
@@ -191,6 +192,7 @@ struct `Stream handshakes` {
         }
         #expect(receivedBytes.count == StreamHandshake.length)
         #expect(StreamHandshake(receivedBytes)?.status == .unknownKey)
+        // A refusal names the key that the listener uses.
         #expect(StreamHandshake(receivedBytes)?.key == .first)
     }
 }

@@ -136,6 +136,7 @@ import Vocabulary
     @Test func `admits members with any of its keys and no other`() throws {
         let old = GossipKeys(try ring(2))
         let now = GossipKeys(try old.ring.using(KeyID(2)))
+        // Both rings hold keys 1 and 2, but each derives its token from the key that it uses.
         #expect(old.memberToken != now.memberToken)
         #expect(now.isMemberToken(old.memberToken) && old.isMemberToken(now.memberToken))
         let later = GossipKeys(try now.ring.removing(.first))

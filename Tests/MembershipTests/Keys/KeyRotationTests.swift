@@ -20,6 +20,7 @@ private struct KeyedMember {
     let manager: KeyManager
     let keys: GossipKeys
 
+    /// The numbers of the keys in this member's ring; keys are numbered from 1 as they are added.
     var ids: [UInt8] { keys.ring.entries.map(\.id.rawValue) }
     var address: String { "127.0.0.1:\(driver.boundPort)" }
 
@@ -111,7 +112,7 @@ private final class KeyCluster {
     var running: [KeyedMember] { members.keys.sorted().compactMap { members[$0] } }
     var names: [String] { members.keys.sorted() }
 
-    /// Whether gossip has brought every copy to the store's head; nobody here reads its log.
+    /// Waits for every replica to reach the store's head, by gossip, since none tails the store.
     func eachIsCurrent() async -> Bool {
         let head = await store.pulse().head
         return await eventually {
@@ -180,6 +181,9 @@ struct `Key rotation` {
         await testCluster.stopAll()
     }
 
+    /// Each round adds a key, uses it, and removes the old one.
+    ///
+    /// The four members sync one at a time, and a commit must reach all of them after each sync.
     @Test func `loses no packet and no member while gossip goes on`() async throws {
         let testCluster = try KeyCluster()
         let master = try await testCluster.start("m", .master)
@@ -281,7 +285,7 @@ struct `Key rotation` {
         #expect(await eventually { master.driver.counters.unknownKeys > 0 })
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })
         #expect(late.alive == ["late"] && master.alive == ["m"])
-        // It registers, a master seals the ring to it, and it is one of them.
+        // The member registers, the master encrypts the ring for it, and the member reads the ring.
         await late.manager.sync()
         await master.manager.sync()
         await late.manager.sync()
@@ -320,6 +324,7 @@ struct `Key rotation` {
         #expect(sealed.recipients.keys.sorted() == [NodeName("late"), NodeName("m")])
         let thief = try KeyFiles.identity(in: testCluster.folder("a"))
         #expect(try sealed.decrypted(by: thief, of: NodeName("a")) == nil)
+        // The forgotten member's identity does not open another member's copy either.
         #expect(try sealed.decrypted(by: thief, of: NodeName("late")) == nil)
         await testCluster.stopAll()
     }
@@ -372,6 +377,7 @@ struct `Key rotation` {
         let sealed = try EncryptedRing(
             body: records.first { $0.key == EncryptedRing.key }?.body ?? []
         )
+        // The stored ring also survives being encoded and decoded again.
         #expect(try EncryptedRing(body: sealed.body) == sealed)
         await testCluster.stopAll()
     }

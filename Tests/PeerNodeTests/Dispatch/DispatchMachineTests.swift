@@ -137,6 +137,7 @@ import Vocabulary
             var node = Node(storeLoss: .skip)
             failure(&node, try node.firstClaim())
             let start = Instant(unixSeconds: 1_780_272_000)
+            // Wake the node, give it the unchanged cursors, and wake it again, so that it claims.
             var options = node.at(90, .scheduler(.deadlineReached))
             options += node.at(90, .scheduler(.cursors([Self.a: start, Self.b: start])))
             options += node.at(90, .scheduler(.deadlineReached))
@@ -189,6 +190,7 @@ import Vocabulary
         }
         let id = try node.sentClaim()
         var grants = [grant(Self.a), grant(Self.b)]
+        // The first run lacks a result that was too long; the second has a day that is no choice.
         grants[0].withheld = ["after.x.rows": .length]
         grants[1].inputs = ["after.x.rows": "1", "parameters.day": "friday"]
         var reasons: [String] = []
@@ -238,6 +240,7 @@ import Vocabulary
                 claims.append(items.filter { $0.job == Self.a })
             }
         }
+        // There is one claim, with two items for the job: its catch-up and its waiting start.
         #expect(claims.map(\.count) == [2] && claims.joined().count { $0.catchUp != nil } == 1)
     }
 
@@ -287,6 +290,7 @@ import Vocabulary
                 if case .successor(_, let time) = $0 { time.unixSeconds } else { nil }
             }
         }
+        // A waiting start could begin at once. Without it, the next scheduled time counts again.
         #expect(successorTimes(after: .pendingStarts([], waiting: [Self.a: 1])) == [atOnce])
         #expect(successorTimes(after: .pendingStarts([], waiting: [:])) == [nextMinute])
         var entry = JobEntry(
@@ -313,6 +317,7 @@ import Vocabulary
             links: entry.job.links
         )
         #expect(successorTimes(after: .surveyed(survey)) == [nextMinute])
+        // While the job that it follows is running, it could be started at any moment.
         survey.running = [Self.b]
         #expect(successorTimes(after: .surveyed(survey)) == [atOnce])
         survey.running = []
@@ -403,6 +408,7 @@ import Vocabulary
         let ending = RunEnding(Reasons.endings.journalUnwritable("no space"))
         let actions = node.at(60.3, .ended([RunReport(grant(Self.a), .returned, nil, ending)]))
         let ends = actions.compactMap { if case .finish(let run) = $0 { run } else { nil } }
+        // The run that was given back may be claimed at once, despite the backoff of 60 seconds.
         #expect(ends.map { $0.completion(chance: 0.5).retryDelay } == [.zero])
         let whileFull = node.at(120.1, .scheduler(.deadlineReached)).filter(\.isLoadDefinitions)
         let afterwards = node.at(120.2, .host(canStart: true)).filter(\.isLoadDefinitions)

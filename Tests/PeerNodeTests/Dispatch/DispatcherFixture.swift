@@ -60,6 +60,7 @@ struct DispatcherFixture: Sendable {
     /// Runs the dispatcher, which claims due runs, until `work` returns.
     func race(_ work: (Dispatcher) async throws -> Void) async throws {
         let running = Task { await dispatcher.run() }
+        // A dispatcher claims only while its session is trusted; an hour outlasts any test.
         let hour = SystemClock.monotonic.advanced(by: .seconds(3_600))
         await dispatcher.handle(.trusted(session, until: hour))
         await dispatcher.update(.members([Candidate(name: me)]))

@@ -81,6 +81,7 @@ import Vocabulary
         runs.interval = .milliseconds(1)
         await runs.close(of: HeldStore.session)
         #expect(told.withLock { $0.map(\.run) } == [RunID("01FORGOTTEN")])
+        // A run that its node never began is given back, to be claimed again.
         #expect(told.withLock { $0.map(\.state) } == [.returned])
     }
 
@@ -90,6 +91,7 @@ import Vocabulary
             store: store,
             current: { HeldStore.session },
             unknown: { open in
+                // The run ends after the store has listed it as open.
                 store.isOpen.withLock { $0 = false }
                 return open
             },
@@ -98,6 +100,7 @@ import Vocabulary
         )
         runs.pauses = [.zero]
         await runs.close(of: HeldStore.session)
+        // This shows that the check took place; `finish` records an issue if it is called.
         #expect(store.isOpen.withLock { !$0 })
     }
 

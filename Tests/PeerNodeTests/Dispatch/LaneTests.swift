@@ -121,7 +121,9 @@ import Vocabulary
         }
     }
 
-    /// The claim of the shop, which is under way while two more of its jobs come due.
+    /// Returns the claim of the shop, which is in flight while two more of its jobs come due.
+    ///
+    /// Afterwards `plain-1` is running, and the bank's claim is unanswered too.
     private mutating func stallTenant() throws -> Claim {
         let first = at(1, .scheduler(.deadlineReached))
         try #require(first.map(\.jobs) == [["plain-1"], ["bank-1"], ["shop-1"]])
@@ -195,13 +197,14 @@ import Vocabulary
             exit: nil,
             ending: .unexplained
         )
+        // The shards of `shop-1` wait for the shop's lane, so the plain job gets the freed slot.
         #expect(at(3, .ended([end])).map(\.jobs) == [["shop-p"]])
     }
 
     @Test mutating func `a claim of unknown outcome is resent unchanged`() throws {
         let shop = try stallTenant()
         #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
-        #expect(machine.scheduling.claims == 2)
+        #expect(machine.scheduling.claims == 2)  // The shop's and the bank's are still in flight.
         #expect(at(4, .scheduler(.deadlineReached)) == [shop])
     }
 
@@ -209,7 +212,7 @@ import Vocabulary
         let shop = try stallTenant()
         // The session is trusted only until second 10.
         #expect(at(11, .claimed(shop.id, [.taken(cursor: start)])) == [])
-        #expect(machine.scheduling.claims == 1)
+        #expect(machine.scheduling.claims == 1)  // Only the bank's is still in flight.
     }
 }
 
@@ -294,6 +297,7 @@ import Vocabulary
             store: SmallStore(),
             log: DaemonLog(name: "test", minimumLevel: .error)
         ) { _ in }
+        // The store never accepts `huge`, so it is the one end that stays queued.
         for run in ["before", "huge", "after"] { await completions.add(item(run, .plain)) }
         let running = Task { await completions.run() }
         try await requireEventually { await completions.count == 1 }

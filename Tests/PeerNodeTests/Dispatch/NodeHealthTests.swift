@@ -44,6 +44,7 @@ import Vocabulary
             isDraining: true,
             conditions: conditions
         )
+        // The suspect node and the master do not compete. The conditions apply only to n1.
         #expect(candidates.map(\.name.text) == ["n1", "n2"])
         #expect(candidates.map(\.isDraining) == [true, false])
         #expect(candidates.map(\.isStale) == [true, false])

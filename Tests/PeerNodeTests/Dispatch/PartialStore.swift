@@ -3,7 +3,9 @@
 import LockLease
 import Vocabulary
 
-/// A store that reports itself unavailable for every call that a test does not implement.
+/// A store that reports itself unavailable for calls that a test does not implement.
+///
+/// The exceptions are `timerPage` and `timerSummary`, which report that there are no timers.
 protocol PartialStore: LeaseStore {}
 
 extension PartialStore {

@@ -29,7 +29,7 @@ import Vocabulary
     }
 }
 
-/// Grants every claim, the first run of all under a digest that no node has.
+/// Grants every claim, but gives the very first run a digest other than its job's, which is zero.
 private final class WrongDigestStore: PartialStore {
     private let sizes = Mutex<[Int]>([])
 

@@ -13,6 +13,7 @@ import Vocabulary
     @Test(arguments: [Duration.zero, .seconds(3_600), .seconds(-3_600)], [true, false])
     func `starts one at its time by the store's clock`(skew: Duration, isAnnounced: Bool) throws {
         var node = try TimerNode(skew: skew)
+        // An unannounced timer is due later, so that a read of the summary finds it in time.
         try node.set(in: .milliseconds(isAnnounced ? 700 : 60_700), isAnnounced: isAnnounced)
         try node.wait(.seconds(70))
         let timer = try #require(node.timers(.running).first)
@@ -23,6 +24,7 @@ import Vocabulary
     @Test func `gives each timer of one claim its own local time`() throws {
         var node = try TimerNode()
         try node.handle(.draining(true))
+        // The node is drained until all four timers are due, so that one claim takes them all.
         for seconds in 1...2 { try node.set(2, in: .seconds(seconds)) }
         try node.wait(.seconds(3))
         try node.handle(.draining(false))
@@ -70,6 +72,7 @@ import Vocabulary
         #expect(node.started.count == 45 + 25)
     }
 
+    // Timers leave a quarter of the slots free, rounded up, but may always take one.
     @Test(arguments: [(1, 1), (2, 1), (3, 2), (7, 5)])
     func `leaves a slot free unless it has only one`(slots: Int, taken: Int) throws {
         var node = try TimerNode(slots: slots)
@@ -122,6 +125,7 @@ import Vocabulary
 
     @Test func `is not blocked by the unrecorded ends of another job`() throws {
         var node = try TimerNode(slowCallLimit: 20)
+        // These are six timer runs of another job. They become slow, and end without a record.
         let orders = (0..<6).map { number in
             var order = RunOrder.order(.http(HTTPTask(url: "http://localhost/")))
             order.grant = Grant(
@@ -185,6 +189,7 @@ import Vocabulary
         try node.handle(.scheduler(.removed([TimerNode.uid])))
         try node.wait(.seconds(10))
         #expect(node.started.isEmpty && node.timers(.running).isEmpty)
+        // With nothing left to give back, the node stops reading the summary.
         try node.wait(.seconds(30))
         let summaries = node.summaries
         try node.wait(.seconds(60))
@@ -206,8 +211,10 @@ import Vocabulary
     {
         var node = try TimerNode()
         try node.set(in: .zero, isAnnounced: false)
+        // A claim in the node's session that it knows nothing of stands for a previous process's.
         try node.claim(as: node.session)
         try node.wait(.seconds(10))
+        // The first attempt was given back, and the second is running.
         #expect(node.timers(.running).map { $0.attempts.map(\.state) } == [[.returned, .open]])
         // A failover forgets the end of the run.
         let standby = node.store
@@ -269,6 +276,7 @@ import Vocabulary
         #expect(node.successors == [.epoch, .endOfTime])
     }
 
+    // `epoch` tells the runner that a successor could begin at once, and `endOfTime` never.
     @Test(arguments: [(1, .epoch), (nil, .endOfTime)] as [(Int?, Instant)])
     func `stops a run in an outage if the next of its group could start`(
         groupLimit: Int?,

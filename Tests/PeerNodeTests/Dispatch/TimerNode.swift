@@ -116,7 +116,7 @@ struct TimerNode {
         }
     }
 
-    /// Claims what is due behind the machine's back.
+    /// Claims the due timers directly in the store, without telling the machine.
     mutating func claim(as session: SessionID) throws {
         try order(
             .claim(TimerClaim(by: session, revision: revision, nonce: ClaimNonce(1), limit: 99))
@@ -164,6 +164,7 @@ struct TimerNode {
         for event in events { try handle(.timers(event)) }
     }
 
+    /// Records `end` in the store, and returns the confirmation and any hint of timers due soon.
     private mutating func finish(_ end: TimerEnd) throws -> [TimerEvent] {
         let hint = TimerHint(try order(.finish([end])).dueSoon, of: Self.uid)
         guard confirmsEnds else { return [] }

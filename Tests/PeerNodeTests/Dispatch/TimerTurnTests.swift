@@ -69,6 +69,7 @@ import Vocabulary
         claim(UID("by-rate"), heldBy: .rate)
         queues.release(UID("a"), runs: 1)
         let woken = due(at: now.wall)
+        // The end frees the pool `db` and the quota of `shop`. `a` won last, so its turn is last.
         #expect(woken.map(\.text) == ["same-pool", "same-quota", "a"])
     }
 
@@ -92,7 +93,7 @@ import Vocabulary
             let job = UID("job-\(Int.random(in: 0..<40, using: &random))")
             let time = clock + .seconds(Int.random(in: -20...40, using: &random))
             let turn = Int.random(in: 0..<5, using: &random)
-            // One step in five removes the job.
+            // Due jobs are ordered by turn. Here turn 0, one step in five, removes the job instead.
             all[job] = turn == 0 ? nil : (time, turn)
             index.set(job, dueAt: all[job]?.time, turn: turn)
             index.advance(to: clock, group: group)
@@ -116,6 +117,7 @@ import Vocabulary
         for (obstacle, tenant, pool, isWoken) in cases {
             let scope = TimerQueues.CapacityScope(tenant: tenant, pool: pool)
             queues = TimerQueues()
+            // This claim only tells the queues the pool and tenant of the job that will end.
             claim(ended, heldBy: .rate)
             claim(claiming, heldBy: obstacle, in: scope, meanwhile: ended)
             let woken = due(at: now.wall)
@@ -147,6 +149,7 @@ import Vocabulary
         let job = UID("a")
         claim(job, heldBy: .build(through: now.wall))
         var draft = TimerClaim(by: SessionID(1), revision: .zero, nonce: ClaimNonce(2), limit: 1)
+        // The newest build is 1, so only a worker of build 0 cannot take the held timers.
         for build in [0, 1] {
             let slots = WorkerSlots(
                 app: AppName("shop", in: "shop"),

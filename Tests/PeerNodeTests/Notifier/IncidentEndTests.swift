@@ -20,6 +20,7 @@ import Vocabulary
     func `is no recovery if a person has marked the run`(isMarked: Bool) {
         fixture.end(.failed)
         fixture.pass(seconds: 5)
+        // The state `skipped` counts as a success.
         var run = fixture.run(.skipped)
         // A run that a person has marked has neither a node nor a session.
         if isMarked { (run.node, run.session) = (NodeName(""), .unowned) }
@@ -63,6 +64,8 @@ import Vocabulary
         fixture.isStoreAway = true
         fixture.handle(.storeError("locked by psql"), on: "n1")
         fixture.pass(seconds: 20)
+        // The store answers again, but the incident stays open until the node's failed call has
+        // succeeded too, which `.storeError(nil)` reports.
         fixture.isStoreAway = false
         fixture.pass(seconds: 200)
         #expect(fixture.arrived.count == 1 && endings.isEmpty)
@@ -118,6 +121,7 @@ import Vocabulary
 
     @Test func `of failing claims needs a claim of the same job`() {
         var health = ActivityHealth(threshold: .seconds(20))
+        /// Records a claim with its error, and returns whether any failure is reported now.
         func claim(_ job: String, at second: Int, error: String?) -> Bool {
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             let ticket = health.begin(.storeCall("claim"), isSlow: false, at: now)

@@ -19,6 +19,7 @@ private final class SizeLimitedStore: Sendable {
     let failures = Mutex<[StoreError]>([])
     private let limit: Int
 
+    /// The default limit is 1.5 MiB.
     init(bytes: Int = 3 << 19) { limit = bytes }
 
     func committer() async throws -> Committer {
@@ -113,6 +114,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
             since: SystemClock.wall,
             at: SystemClock.wall
         )
+        // Both oversized changes are reported, including the one that had a substitute.
         #expect(troubles.map(\.tenant) == ["mill", "shop"])
     }
 
@@ -156,6 +158,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         // The slow channels need more room than the fast ones would leave over.
         let slow = (0..<100).map { "slow\($0)" }
         for name in slow { committer.record.sendRates[name] = ["starts": [1]] }
+        // The whole record exceeds the limit of the store, so only the smallest states are kept.
         let whole = committer.record.bytes(nonce: "").count
         try #require(whole > 3 << 19)
         try await limited.commit(&committer)
@@ -202,6 +205,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     }
 
     @Test func `leaves room in memory for other tenants, and frees what is sent`() {
+        // The limit is in bytes for each tenant; the shop's eight messages reach it.
         var backlog = Backlog(limit: 8_000)
         let long = (0..<8).map { message($0, of: "shop", bytes: 1_000) }
         for each in long { backlog.add(each) }

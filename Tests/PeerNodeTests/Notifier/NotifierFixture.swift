@@ -160,6 +160,7 @@ final class NotifierFixture {
         elapsed = end
     }
 
+    /// Gives `event` to a notifier that is not stalled, and then the results of all its actions.
     func handle(_ event: NotifierMachine.Event, on node: String) {
         var events = stalled.contains(node) ? [] : [event]
         while !events.isEmpty {
@@ -200,6 +201,7 @@ final class NotifierFixture {
                 channel: message.channelKey,
                 attempt
             )
+            // While a test holds answers, the notifier does not receive this one.
             heldAnswers?.append(event)
             return heldAnswers == nil ? event : nil
         }
@@ -252,6 +254,7 @@ final class NotifierFixture {
         input.inbox = exchange(&post, with: InboxContents())
         // Batches are numbered from 1, so the checkpoint's commit is the number already read.
         input.batches = Array(batches.dropFirst(Int(request.checkpoint.position?.commit ?? 0)))
+        // The rest is only for a round with a health scan.
         guard let incidents = request.scanned else { return input }
         input.failedChecks = failedChecks
         input.scanError = scanError

@@ -15,7 +15,7 @@ import Vocabulary
     func `costs an idle cluster under a wake-up a second, and all but three nodes one read`() {
         let fixture = NotifierFixture(nodes: 6, policy: ["when": "failed"])
         fixture.pass(seconds: 600)
-        // A node ticks every two seconds. Only the three top-ranked nodes keep polling the store.
+        // A node ticks every 2 s, so about 300 times. Only the three top-ranked nodes keep polling.
         #expect(fixture.wakes.count == 6 && fixture.wakes.values.allSatisfy { $0 < 310 })
         #expect(fixture.storeReads.values.sorted().prefix(3) == [1, 1, 1])
     }
@@ -88,6 +88,7 @@ import Vocabulary
         fixture.stalled = ["n2"]
         fixture.members[0].tags = ["courier": "no"]  // n1 opts out of being the notifier.
         fixture.pass(seconds: 30)
+        // n2 did not take over, so n1 leads again, and waits 300 s before its next hand-over.
         for _ in 0..<200 {
             fixture.pass(seconds: 1)
             try #require(fixture.notifier == "n1")
@@ -113,6 +114,7 @@ import Vocabulary
     @Test func `does not wait for a node without a session`() {
         let fixture = NotifierFixture(nodes: 5, policy: ["when": "failed"])
         fixture.pass(seconds: 20)
+        // The three nodes that keep polling lose their sessions, so one of the other two must lead.
         let standbys = fixture.storeReads.filter { $1 > 1 }.map(\.key)
         fixture.stalled = Set(standbys)
         for place in fixture.members.indices
@@ -157,7 +159,7 @@ import Vocabulary
         if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
             members[other].release = "0.2.0"
         }
-        // The reporting node loses its session first.
+        // The reporting node loses its session first. A new reporter would repeat the alert.
         let places = members.indices.sorted { one, _ in [members[one].name] == first }
         for place in places where members[place].release != "0.2.0" {
             members[place].flags = .sessionLost
@@ -169,6 +171,7 @@ import Vocabulary
         var members = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"]).members
         var election = LeaderElection(members[0].name)
         election.rank(members)
+        // The top-ranked node gets 0.2.0, which detects an outage only if reads fail too.
         let old = election.reportsOutages(isReadable: false) ? 0 : 1
         members[old].release = "0.2.0"
         election = LeaderElection(members[1 - old].name)
@@ -213,7 +216,7 @@ import Vocabulary
         fixture.ledger[MessageKeys.notifier]?.append(0x20)
         fixture.end(.failed, of: "b")
         fixture.pass(seconds: 30)
-        #expect(fixture.arrived.map(\.title) == ["2 FAILED"])
+        #expect(fixture.arrived.map(\.title) == ["2 FAILED"])  // Both alerts, in one digest.
     }
 
     @Test func `is given up by a node that should not be notifier, unless it is the last`() throws {
@@ -251,6 +254,7 @@ import Vocabulary
 
     @Test func `reports a store that was down twice as recovered after five minutes`() {
         let fixture = NotifierFixture(policy: ["when": "store-trouble"])
+        // The second outage follows within an hour, so it is UNSTABLE and its recovery is delayed.
         for secondsUp in [1_200, 310] {
             fixture.pass(seconds: 3)
             fixture.isStoreAway = true
@@ -289,6 +293,7 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 3)
         fixture.isStoreAway = true
+        // If no other node has a session, none can have taken over, so the notifier goes on.
         for place in fixture.members.indices {
             fixture.members[place].flags[.sessionLost] = areAllSessionsLost
         }
@@ -337,6 +342,7 @@ import Vocabulary
 
 /// Guards against work that is not done while nothing happens.
 @Suite struct `A health scan` {
+    /// A fixture whose scans see `etl` running, and an overdue start behind it for each cause.
     private func fixture(
         _ policy: Value?,
         job spec: JobSpec = NotifierFixture.job,
@@ -406,7 +412,7 @@ import Vocabulary
         var causes = [Cause.after]
         let fixture = fixture(["when": ["late", "no-node"], "late_by": "5s"], job: spec) { causes }
         fixture.pass(seconds: 60)
-        #expect(fixture.incidents.count == 2)
+        #expect(fixture.incidents.count == 2)  // It is late and has no node; only one alerts.
         #expect(
             fixture.arrived.first?.title.hasSuffix(
                 "n1 does not match the job's where field: room=cellar"
@@ -465,6 +471,7 @@ import Vocabulary
         let fixture = fixture(["when": ["runner-silent", "no-node"]], job: spec, nodes: 2) {
             [.schedule]
         }
+        // Stalling n2 at the start makes n1 the notifier, so n1 has to hand over.
         fixture.stalled = ["n2"]
         fixture.pass(seconds: 1)
         fixture.stalled = []
@@ -543,7 +550,7 @@ import Vocabulary
     @Test func `does not report the run of a deleted job`() {
         let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
         var snapshot = ScanSnapshot()
-        snapshot.runs = [(fixture.run(.open), nil)]
+        snapshot.runs = [(fixture.run(.open), nil)]  // A deleted job has no spec.
         fixture.snapshot = { _ in snapshot }
         fixture.pass(seconds: 20)
         #expect(fixture.requests.isEmpty)

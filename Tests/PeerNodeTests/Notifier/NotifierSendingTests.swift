@@ -32,7 +32,7 @@ import Vocabulary
 
     @Test func `is sent once by a notifier that stops, and the next one by another`() throws {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
-        fixture.heldAnswers = []
+        fixture.heldAnswers = []  // The notifier cannot stop until it has the provider's answer.
         fixture.end(.failed)
         for _ in 1...60 where fixture.requests.isEmpty { fixture.pass(seconds: 1) }
         let node = fixture.notifier
@@ -51,7 +51,7 @@ import Vocabulary
         let fixture = NotifierFixture(channels: ["hook": "twilio-call"], policy: ["when": "failed"])
         fixture.answer = { _, _ in Attempt(.later, "503") }
         fixture.end(.failed)
-        fixture.pass(seconds: 2_000)
+        fixture.pass(seconds: 2_000)  // An unsent call expires after 15 minutes.
         fixture.answer = { _, _ in Attempt(.sent, "") }
         fixture.pass(seconds: 301)
         #expect(fixture.arrived.map(\.title) == ["FAILED etl: exit 1"])
@@ -63,7 +63,7 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 180)
         fixture.answer = { _, _ in Attempt(.sent, "") }
-        fixture.end(.failed, of: "newer")
+        fixture.end(.failed, of: "newer")  // Its success ends the older alert's back-off.
         fixture.pass(seconds: 1)
         #expect(fixture.arrived.map(\.message.job) == ["newer", "etl"])
     }
@@ -78,7 +78,7 @@ import Vocabulary
             fixture.pass(seconds: 4)
         }
         #expect(fixture.arrived.map(\.message.address.channel) == ["pager"])
-        #expect(fixture.arrived.first?.second == 0)
+        #expect(fixture.arrived.first?.second == 0)  // A refusal does not wait the 15 minutes.
     }
 
     @Test func `that was refused is dropped with its incident, and no recovery is sent`() {
@@ -102,7 +102,7 @@ import Vocabulary
             fixture.pass(seconds: 190)
             fixture.post.unanswered = fixture.arrived.map(\.message).filter {
                 $0.address.channel == "hook"
-            }.suffix(1)
+            }.suffix(1)  // Each round reports the latest call as unanswered.
         }
         fixture.pass(seconds: 10)
         let channels = fixture.arrived.map(\.message.address.channel)
@@ -153,7 +153,7 @@ import Vocabulary
         fixture.end(.failed, of: "sync")  // With `after: 2`, this raises no alert.
         fixture.pass(seconds: 5)
         var job = NotifierFixture.job
-        job.flow.after = ["sync": .succeeded]
+        job.flow.after = ["sync": .succeeded]  // `pay` is skipped because `sync` failed.
         var step = FlowStep()
         step.phase = .passed
         step.state = .skipped
@@ -223,7 +223,7 @@ import Vocabulary
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
-        fixture.pass(seconds: 300)  // The second alert came at 400 s, before or after `fixed`.
+        fixture.pass(seconds: 300)  // The second alert came at 400 s; refusals end at `fixed`.
         let order = fixed < 400 ? [true, false, true] : [true, true, false]
         #expect(fixture.arrived.map(\.message.isFiringAlert) == order)
     }
@@ -238,7 +238,7 @@ import Vocabulary
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
-        fixture.pass(seconds: 1_200)
+        fixture.pass(seconds: 1_200)  // The second incident began and ended during the refusals.
         #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, false])
     }
 
@@ -251,7 +251,7 @@ import Vocabulary
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
-        fixture.pass(seconds: 900)
+        fixture.pass(seconds: 900)  // Unlike PagerDuty, a webhook never gets the outdated recovery.
         #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, true])
         let tries = fixture.ledger.filter { $0.key.contains("/try/") }.values
         #expect(tries.count { String(decoding: $0, as: UTF8.self).contains(#""sent""#) } == 2)
@@ -477,7 +477,7 @@ import Vocabulary
             fixture.arrived.map(\.message.alert?.kind) == [.nodeDown]
                 && fixture.incidents.count == 13
         )
-        for number in 1..<12 { fixture.end(.succeeded, of: "job\(number)") }
+        for number in 1..<12 { fixture.end(.succeeded, of: "job\(number)") }  // Not job0.
         fixture.members[1].version.state = .alive
         fixture.pass(seconds: 100)
         #expect(
@@ -504,7 +504,7 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "node-down"])
         fixture.stalled = ["n2"]
         fixture.members[1].version.state = .failed
-        fixture.pass(seconds: seconds)
+        fixture.pass(seconds: seconds)  // A node is reported once it has been down for 10 s.
         fixture.members[1].version.state = .alive
         fixture.pass(seconds: 120)
         #expect(fixture.arrived.count == (seconds < 10 ? 0 : 2))  // Alert and recovery.

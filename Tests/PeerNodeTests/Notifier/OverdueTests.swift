@@ -65,6 +65,7 @@ import Vocabulary
             let kill = Obligation(.kill(RunID("R")), of: key, uid: UID("a"), NotifierFixture.job)
             watch.apply([kill], into: &alerts, at: fixture.now.advanced(by: .seconds(10 * step)))
         }
+        // The incident under the old name ends as deleted, not as recovered.
         #expect(alerts.open.keys.map(\.subject) == ["b"])
         #expect(alerts.incidents.values.filter { $0.closed != nil }.map(\.ending) == [.deleted])
     }
@@ -141,6 +142,7 @@ import Vocabulary
                 FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0.rawValue))
             }
             fixture.pass(seconds: 70)
+            // The first incident is acknowledged, once and without an end.
             guard fixture.silences.isEmpty, let incident = fixture.incidents.first else { continue }
             var acknowledgement = Silence(incident: incident.id)
             acknowledgement.tenant = incident.topic.tenant
@@ -172,8 +174,10 @@ import Vocabulary
                 after: fixture.now
             )
         }
+        // Each call removes up to two times before its bound; the second call leaves 30 behind.
         let taken = [5, 60, 60, 9_000].map { upcoming.take(before: time($0), limit: 2).map(\.time) }
         #expect(taken == [[], [10, 20], [30], [90]].map { $0.map(time) })
+        // Edited jobs are also queued once each and taken in batches, so `a` counts once.
         let edited = ["a", "b", "c", "a"].map { ObjectKey(tenant: "t", kind: .job, name: $0) }
         upcoming.markOutdated(edited)
         #expect((1...3).map { _ in upcoming.takeOutdated(limit: 2).count } == [2, 1, 0])

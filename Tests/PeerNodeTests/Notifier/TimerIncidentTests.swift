@@ -26,6 +26,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        // Only a waiting timer can be late; the age of a running or cancelled one is irrelevant.
         ([TimerState.waiting: 59, .running: 900, .cancelled: 900], nil),
         ([.expired: 1], "timers-expired"),
         ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
@@ -55,12 +56,14 @@ import Vocabulary
     }
 
     @Test func `includes timers of a job that its app has dropped`() {
+        // An ordinary pause by the app is no incident; the pause of an undeclared job is one.
         let part = Pause.Part.undeclared(by: "shop")
         #expect(code([.waiting: 60], of: job.paused(by: [.ofApp("shop")], at: ago(900))) == nil)
         #expect(code([.waiting: 60], of: job.paused(by: [part], at: ago(900))) == "timers-stranded")
     }
 
     @Test func `does not end by pruning`() {
+        // Expired timers are kept forever (`nil`), so pruning cannot remove an incident's cause.
         #expect(job.spec.retention(ofTimersIn: .expired) == nil)
         #expect(job.spec.retention(ofTimersIn: .done) == TimerSpec().keep)
     }
@@ -80,6 +83,7 @@ import Vocabulary
         let found = failures.compactMap {
             TimerIncident(timers, of: job, failure: $0, at: Self.now)
         }
+        // The two failures with exit code 1 have the same cause, and exit code 2 is a new one.
         #expect(Set(found.map(\.causes)).count == 2)
         #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")
     }

@@ -11,7 +11,9 @@ import Vocabulary
         try HostRuleReader.read(text, path: "/etc/rota/host.rule")
     }
 
-    /// The refusal of a task under `rule`, or `nil`.
+    /// The refusal of a task under `rule`, or `nil`; `own` is the user that the node runs as.
+    ///
+    /// The task runs `program`, or else a shell command, and is first modified by `change`.
     func refusal(
         _ rule: HostRule,
         program: [String]? = nil,
@@ -166,6 +168,7 @@ import Vocabulary
         for (change, words) in more {
             #expect(refusal(rule, change)?.hasSuffix(words) == true, "\(words)")
         }
+        // Even without a rule, the lowest niceness allowed is 0.
         #expect(refusal(HostRule()) { $0.niceness = -1 } != nil, "greed is not for every list")
     }
 
@@ -286,6 +289,7 @@ import Vocabulary
         let clean = "# our rule\nuser backup\nprogram /usr/bin/rsync\n"
         let windows = clean.replacing("\n", with: "\r\n")
         for bytes in [
+            // Plain UTF-8, with CRLF, with a byte order mark, and little-endian UTF-16.
             Data(clean.utf8), Data(windows.utf8), Data("\u{FEFF}\(windows)".utf8),
             Data([0xFF, 0xFE] + windows.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }),
         ] {

@@ -19,6 +19,7 @@ import Vocabulary
         }
     }
 
+    /// Parses a rule in which `~/` stands for the test folder.
     private func rule(_ text: String) throws -> HostRule {
         try HostRuleReader.read(text.replacing("~/", with: folder.path("")), path: "host.rule")
     }
@@ -93,6 +94,7 @@ import Vocabulary
         let host = try host("tenant shop secrets ~/all\ntenant bank secrets ~/all")
         #expect(try readable(names, by: "shop", at: host) == names)
         #expect(try readable(names, by: "bank", at: host) == names)
+        // The node's only folder is now reserved, which leaves nothing for other tenants.
         #expect(try readable(names, by: "lab", at: host) == [])
     }
 
@@ -108,6 +110,7 @@ import Vocabulary
     }
 
     @Test func `gives a tenant its users, and no other tenant`() throws {
+        // `shop` gets only its own users, the first by default. `lab` gets the unreserved ones.
         let text = "user everybody backup clerk\ntenant shop user clerk packer"
         #expect(try user(nil, of: "shop", under: text) == "clerk")
         #expect(try user("packer", of: "shop", under: text) == "packer")
@@ -151,6 +154,7 @@ import Vocabulary
         ("tenant shop user a secrets /b", "begin a new line with tenant shop secrets"),
     ])
     func `is refused with its line if it cannot be understood`(text: String, words: String) {
+        // The leading newline puts the mistake on line 2.
         let error = #expect(throws: HostRuleError.self) { try rule("\n" + text) }
         #expect(
             error?.line == 2 && error?.problem.contains(words) == true,
@@ -194,8 +198,10 @@ import Vocabulary
                 "serve shop bank\ntenant shop user clerk\ntenant bank user clerk\n"
                     + "tenant shop secrets /s", "bank shop", [.sharedUser("clerk", tenants: both)]
             ),
+            // A rule that gives a tenant a user should also say which tenants it serves.
             ("tenant shop user clerk", "shop", [.noServeLine]),
             ("serve bank\ntenant bnak user clerk", "bank", [.unserved(tenant: "bnak")]),
+            // `root` is a gap only if some tenant has jobs.
             ("user task root", "shop", [.readableKey(user: "root")]), ("user task root", "", []),
         ] as [(String, String, [HostRule.Gap])]
     )

@@ -208,7 +208,7 @@ extension Failure {
 extension AppliedView.Result {
     /// Whether the job already exists and keeps its task, secrets and node selector.
     fileprivate var keepsTask: Bool {
-        let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
+        let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }  // Field names.
         let taskFields = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]
         let changesTask = changed.contains { taskFields.contains(String($0)) }
         return action == .unchanged || (action == .update && !changesTask)

@@ -7,7 +7,6 @@ internal import Fields
 internal import Platform
 internal import Vocabulary
 
-/// Format constants shared by the writer and the reader.
 private enum BackupFile {
     static let title = "rota-backup "
     static let firstLine = Array("\(title)1\n".utf8)

@@ -137,6 +137,7 @@ struct ClusterBackup: CommandHandler {
         at path: String,
         with recovery: RecoveryFile
     ) async throws(Failure) {
+        // Send the keys that the pages carry for this file, and the file's own, each only once.
         for keys in Set(summary.encryptedKeys.compactMap(recovery.decrypt) + [recovery.keys]) {
             _ = try await post(
                 Endpoints.restoreSecrets(body: SecretsRestoreRequest { $0.keys = keys })
@@ -220,7 +221,7 @@ struct ClusterBackup: CommandHandler {
                 session.showProgress("Restoring: page \(number + 1) of \(file.offsets.count)")
                 var page = try file.page(at: offset)
                 if let recovery, page.objects != nil {
-                    // A backup that is older than the file may still have the file's own keys.
+                    // If the file cannot decrypt the page's keys, its own keys may still fit.
                     var addition = BackupContents()
                     addition.keys = page.encryptedKeys.flatMap(recovery.decrypt) ?? recovery.keys
                     page = Encoded(reading: page.value.with(addition.value.object ?? [:]))

@@ -107,6 +107,7 @@ struct Contexts: CommandHandler {
             context = file.contexts[known] ?? context
             hasToken = context.token != nil || context.tokenFile != nil
         }
+        // Also show the masters that earlier commands have discovered for this context.
         let learns = given.argument("NAME") != nil || session.settings.learnsMasters
         let others = learns ? KnownMasters(of: context, in: session.system)?.recall() ?? [] : []
         let facts = FactSheet([

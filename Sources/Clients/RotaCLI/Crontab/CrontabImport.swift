@@ -44,7 +44,7 @@ struct CrontabImport: CommandHandler {
             session.printNote("No longer in the crontab: \(names). --prune deletes them.")
             removed = []
         }
-        try confirm(changes.results.map(\.name), removed)
+        try confirm(changes.results.map(\.name), removed)  // The results are updates only.
         try await CrontabRequests(session: session).add(plan)
         try await CrontabRequests(session: session).delete(removed)
     }

@@ -134,7 +134,6 @@ struct Dev: Sendable {
         } catch { throw Failure("rota dev cannot open a local port to receive alerts: \(error)") }
     }
 
-    /// Prints a labelled event while the cluster runs.
     private func printEvent(_ label: String, _ text: String) {
         session.printNote(
             "\(session.settings.stderrStyler.apply(.warning, label))  \(text.sanitized)"

@@ -23,9 +23,7 @@ actor DevMembers {
         self.system = system
     }
 
-    /// Returns the path of one of Rota's daemons.
-    ///
-    /// - Throws: If the daemon is not installed.
+    /// Returns the path of one of Rota's daemons, or throws if it is not installed.
     static func path(of program: String, in system: CommandEnvironment) throws(Failure) -> String {
         let onPath = (system.variable("PATH") ?? "").split(separator: ":").map {
             "\($0)/\(program)"

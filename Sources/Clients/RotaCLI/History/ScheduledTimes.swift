@@ -66,6 +66,7 @@ struct ScheduledTimes: CommandHandler {
     /// Prints the first entries of `page`, with one line for each series of similar ones.
     func printRecent(_ page: JobHistoryView) {
         var lines: [HistoryEntryView] = []
+        // Entries are newest first; one that `continues` a series is merged into its line.
         for entry in page.items.map(\.content) {
             guard entry.continues, let last = lines.indices.last,
                 lines[last].failureState == entry.failureState

@@ -85,6 +85,7 @@ struct JobEditing: CommandHandler {
         return ["UTC", "Etc/UTC"].contains(zone) ? nil : zone
     }
 
+    /// Whether the schedule uses the job's zone; `--at` can only if it is stored as it was typed.
     private func scheduleDependsOnZone() -> Bool {
         if let text = given.text(SpecDocument.once.option) {
             return text.contains("-") && TimeReader.dependsOnZone(text)

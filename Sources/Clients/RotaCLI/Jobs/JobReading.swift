@@ -31,6 +31,7 @@ struct JobReading: CommandHandler {
         guard queries.count == 1 || !given.has(Self.order) else {
             throw .usage("--sort cannot be used with more than one --match")
         }
+        // A plain name that is not a job was probably meant as a search, so it is refused.
         for name in given.values(Self.selection) where JobSelector.isName(name) {
             guard try await session.objectIfAny(.job, name) == nil else { continue }
             let next = "rota job list --match \(name.shellQuoted.sanitized)"
@@ -143,7 +144,7 @@ extension JobView {
         return status.last?.combinedStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }
 
-    /// The job's state as a table cell, which shows the number of failed shards if there are any.
+    /// The job's state, or its shards' summary if one failed and it is neither paused nor running.
     fileprivate var cell: Cell {
         guard status.pause == nil, status.openRuns == 0, let shards = status.last?.shards,
             shards.counts.failed > 0

@@ -189,7 +189,7 @@ struct PauseCommands: CommandHandler {
             try await api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
         }
         let steps = graph?.content.items.map(\.content) ?? []
-        let first = steps.first { $0.name == job }?.first ?? job
+        let first = steps.first { $0.name == job }?.first ?? job  // The chain's first job.
         let chain = steps.filter { $0.name == first || $0.first == first }
         guard let run = chain.compactMap({ $0.run ?? nil }).first else { return false }
         // Retrying a downstream job's run would use another day's data.
@@ -261,6 +261,7 @@ struct PauseCommands: CommandHandler {
             }
             jobs.append(job)
         }
+        // Several jobs get a dry run each, and then one commit; failing that, a request each.
         var previews: [Encoded<JobView>] = []
         if names.count > 1 {
             try await batch.checkAll { name throws(Failure) in

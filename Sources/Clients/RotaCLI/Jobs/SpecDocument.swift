@@ -102,7 +102,7 @@ enum SpecDocument {
                         + "\(sentence.sanitized.shellQuoted)"
                 )
             }
-            // A schedule cannot count in weeks, so convert them.
+            // `@every` has no unit for weeks, so convert them to days.
             let inDays = length.contains("w") ? DurationText.parseArgument(length) : nil
             return "@every \(inDays.map(DurationText.format) ?? length)"
         }

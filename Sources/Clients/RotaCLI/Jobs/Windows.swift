@@ -5,7 +5,6 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// The commands under `rota window`.
 struct Windows: CommandHandler {
     private static let id = Noun.window.argument("The window's id, as shown by window list")
     private static let jobs = Noun.job.argument(ObjectNoun.selectionHelp, count: .several)

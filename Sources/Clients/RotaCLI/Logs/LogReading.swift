@@ -58,7 +58,6 @@ struct LogReading: CommandHandler {
         }
     }
 
-    /// Prints the lines that have `text` in them.
     private func search(_ text: String, in id: String) async throws(Failure) {
         guard !text.isEmpty else { throw .usage("--grep needs a string to search for") }
         var query = LogSearchQuery()
@@ -112,7 +111,7 @@ struct LogReading: CommandHandler {
         var nextPage = Optional(fetch(from: start, limit: Self.firstPageBytes))
         while let download = nextPage.take() {
             let page = LogResponse(try await download.value.get())
-            // Prefetch the next page while this one is printed.
+            // Fetch the next page while this one prints; mostly raw output gets larger pages.
             if let trailer = page.trailer, trailer.next > offset, trailer.next < trailer.end {
                 offset = trailer.next
                 nextPage = fetch(from: offset, limit: (page.isDense ? 4 : 1) * Self.pageBytes)

@@ -121,6 +121,7 @@ final class LogWriter: Sendable {
             && !session.invocation.flag("lines")
     }
 
+    /// Prints a page in order; an entry with `bytes` is raw task output, which is printed as it is.
     func write(_ page: LogResponse) {
         var entries: [LogEntry] = []
         for (entry, bytes) in page.entries {

@@ -6,7 +6,6 @@ internal import Vocabulary
 
 /// The result of `rota apply --check`, which validates manifests without contacting a cluster.
 struct ManifestCheckReport {
-    /// A validation error and its location.
     struct ValidationError {
         /// The file's path, or `nil` if the error is not specific to one file.
         var file: String?
@@ -25,7 +24,7 @@ struct ManifestCheckReport {
 
         /// The error as one line, such as `jobs/etl.yaml: job/etl: spec/timeout: …`.
         var line: String {
-            // An error about a whole file or document already names the file.
+            // Without a title, `detail` already names the file. The pointer loses its leading "#/".
             let location = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
             return (location + [detail]).compactMap(\.self)
                 .filter { !$0.isEmpty }.joined(separator: ": ").sanitized

@@ -22,7 +22,7 @@ struct ManifestCommands: CommandHandler {
         do throws(Failure) {
             return try await apply(try ManifestFiles.read(session))
         } catch {
-            throw isPlan ? error.withUsageExitCode : error
+            throw isPlan ? error.withUsageExitCode : error  // Exit code 1 means differences.
         }
     }
 
@@ -116,7 +116,6 @@ struct ManifestCommands: CommandHandler {
 }
 
 extension ApplyQuery {
-    /// Creates a query from the options for apply sets and pruning.
     init(_ given: Invocation) throws(Failure) {
         self.init()
         prunes = given.flag("prune")

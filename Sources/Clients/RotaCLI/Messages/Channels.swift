@@ -97,7 +97,7 @@ struct Channels: CommandHandler {
             if manifests.count == 1 { await warnIfUnused(name, spec) }
         }
         if let present { return try await send(basedOn: Version(present.head.version)) }
-        try await session.writer(.channel, name).create(by: send)
+        try await session.writer(.channel, name).create(by: send)  // Fails if it exists by now.
     }
 
     /// Warns if no policy uses the channel, and shows how to add one.

@@ -21,6 +21,7 @@ struct Incidents: CommandHandler {
         let all = try await api.list(Endpoints.incidents()).filter { $0.since >= (since ?? .epoch) }
         // Machine-readable output and filters need ungrouped incidents.
         let isGrouped = format == .table && !given.has(RowFilter.option)
+        // A job's further incidents get no row, and appear in the column ALSO of its first one.
         let ids = Set(isGrouped ? all.map(\.id) : [])
         func isListedUnderAnother(_ incident: Encoded<IncidentView>) -> Bool {
             incident.listedAs.map(ids.contains) == true

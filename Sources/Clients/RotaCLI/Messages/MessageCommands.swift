@@ -6,7 +6,6 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Commands about single messages.
 struct MessageCommands: CommandHandler {
     static let channel = Noun.object(.channel).argument("The channel to send through")
     static let messageText = Argument("TEXT", "The text of the message")
@@ -69,6 +68,7 @@ struct MessageCommands: CommandHandler {
                     .milliseconds(200),
                     while: "the message is not sent yet: rota message show \(id)"
                 )
+                // The poller returns `nil` after a failure that is worth retrying.
                 messages[index] = try await poller.get(Endpoints.message(id)) ?? messages[index]
             }
         }

@@ -43,7 +43,7 @@ struct Silences: CommandHandler {
         body.quiet = try request(for: Self.term, from: body.start)
         var unmatched: [String] = []
         for word in words where try await !matchesAnything(word) { unmatched.append(word) }
-        // A pattern may be meant for jobs that do not exist yet.
+        // Only an unmatched plain name is an error; a pattern or label may match future jobs.
         if let name = unmatched.first(where: {
             !NamePattern($0).hasWildcard && JobSelector([$0]).isByName
         }) {
@@ -65,7 +65,6 @@ struct Silences: CommandHandler {
         try await session.delete("silence/\(id)", by: Endpoints.endSilence(id))
     }
 
-    /// Returns the duration and reason of a silence, from the command's options.
     func request(
         for term: PeriodOptions,
         from start: Instant? = nil

@@ -26,7 +26,6 @@ package enum Noun: Hashable, Sendable {
     /// The number of recent items fetched for numerous kinds, such as runs and messages.
     private static let recentLimit = 50
 
-    /// The noun that has this ``source``.
     package init?(_ source: ValueSource) {
         guard let noun = Self.all.first(where: { $0.source == source }) else { return nil }
         self = noun

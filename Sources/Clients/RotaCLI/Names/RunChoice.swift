@@ -24,7 +24,7 @@ package enum RunChoice: CaseIterable, Sendable {
     /// `run/` and `start/` are stripped only from ids, and the text after `job/` is never an id.
     func id(for given: String, _ session: Session) async throws(Failure) -> String {
         let prefixes = ["", Noun.run.word + "/", WaitingStarts.word + "/"].filter(given.hasPrefix)
-        let rest = String(given.dropFirst(prefixes.last?.count ?? 0))
+        let rest = String(given.dropFirst(prefixes.last?.count ?? 0))  // Drops the prefix, if any.
         if isID(rest), !given.hasPrefix(Noun.job.word + "/") { return rest }
         let word = try await session.bareName(given, of: .job)
         var runs = try await candidates(of: word, session)

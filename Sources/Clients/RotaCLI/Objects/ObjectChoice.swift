@@ -60,6 +60,7 @@ extension ObjectNoun {
     func expanding(_ words: [String], _ session: Session) async throws(Failure) -> [String] {
         guard !words.allSatisfy(JobSelector.isName) else { return words.withoutDuplicates }
         let (selector, noun) = (JobSelector(words), Noun.object(kind))
+        // Whole jobs are fetched only if a term needs more than their names.
         var all: [JobSelector.Candidate]?
         if kind == .job, !selector.isByName {
             all = try await session.api.list(Endpoints.jobs()).map(\.content.candidate)

@@ -183,12 +183,11 @@ struct SpecMerge {
 
     private(set) var conflicts: [Conflict] = []
 
-    /// Applies both sides' changes to `base`; `mine` wins on a conflict.
-    ///
-    /// `nil` represents an absent field.
+    /// Applies both sides' changes to `base`; `mine` wins a conflict, and `nil` is an absent field.
     mutating func merge(base: Value?, mine: Value?, theirs: Value?, path: String = "") -> Value? {
         if mine == theirs || theirs == base { return mine }
         if mine == base { return theirs }
+        // Both sides differ. Only mappings can be merged; an absent base counts as an empty one.
         let baseMapping = base == nil ? [:] : base?.object
         guard let old = baseMapping, let own = mine?.object, let others = theirs?.object
         else {

@@ -129,7 +129,7 @@ extension ObjectNoun {
         }
     }
 
-    /// Applies each object's patch; one that differs from `typed` depends on the object's spec.
+    /// Applies the patches in `seen`; each is `typed`, unless it was adapted to its object's spec.
     private func patch(
         _ batch: ObjectBatch,
         _ seen: [String: (object: Object, patch: Value)],
@@ -147,7 +147,7 @@ extension ObjectNoun {
         }
         let committed = try await batch.commit { item in
             item.patch = seen[item.name]?.patch
-            // Otherwise the master applies the patch on top of any concurrent edit.
+            // Without a version, the master applies the patch on top of any concurrent edit.
             if item.patch != typed { item.version = seen[item.name]?.object.head.version }
         }
         var report = ChangeReport(of: batch.names.count, session)
@@ -159,6 +159,7 @@ extension ObjectNoun {
             }
             return printDifference(committed, seen.mapValues(\.object), session)
         }
+        // No single commit was possible. Each change may raise the versions of the later objects.
         try await batch.oneByOne(checking: check) { name throws(Failure) in
             guard let (former, patch) = seen[name] else { return }
             let object =
@@ -232,7 +233,7 @@ extension ObjectNoun {
         }
         let endpoints = Endpoints.objects(of: kind)
         try await batch.oneByOne { name throws(Failure) in
-            // Its dry run would fail until the others are deleted.
+            // The dry run of a used object would fail until its users are deleted.
             guard let object = seen[name], !used.contains(name) else { return }
             let dryRun = endpoints.delete(name, query: DryRunQuery(isDryRun: true))
             _ = try await session.api.change(dryRun, ifVersion: object.head.version)
@@ -245,7 +246,6 @@ extension ObjectNoun {
         }
     }
 
-    /// The first example in the help of `verb`.
     func exampleOf(_ verb: CommonVerb) -> String? {
         RotaTable.table.command(at: [word, verb.rawValue])?.examples.first?.line
     }

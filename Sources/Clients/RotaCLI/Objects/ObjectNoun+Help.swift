@@ -39,7 +39,6 @@ extension ObjectNoun {
         Argument("NAME", "The new \(word)'s name; use slashes to group names", count: .optional)
     }
 
-    /// The option that passes a manifest file to `add`.
     var file: Option {
         .text(
             "file",
@@ -50,7 +49,6 @@ extension ObjectNoun {
         )
     }
 
-    /// A help sentence that lists the fields of the kind's spec.
     var fieldsHelp: String {
         let names = kind.shape.fields.map(\.name)
         return "The fields of a \(word): \(names.joined(separator: ", "))."
@@ -117,7 +115,6 @@ extension ObjectNoun {
         )
     }
 
-    /// Returns the definition of `set`, with `more` appended to its details.
     func setCommand(more: String = "", examples: [Example]) -> Command {
         Command(
             "\(word) set",

@@ -63,6 +63,7 @@ extension SecretSpec: CommandCustomizingSpec {
         try await store(new.spec, as: new.name, replacing: nil, session)
     }
 
+    /// Changes only the description if one is given; otherwise reads and stores a new value.
     private static func set(_ session: Session) async throws(Failure) {
         let noun = ObjectNoun(.secret)
         guard try edits(of: noun, session).isEmpty else {

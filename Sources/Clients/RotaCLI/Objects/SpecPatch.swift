@@ -137,7 +137,7 @@ struct SpecPatch {
         return value
     }
 
-    /// All keys in the field tables, for shell completion.
+    /// All keys for shell completion; a field that must be a mapping offers only its nested keys.
     var keys: [CompletionWord] {
         fields.flatMap { field in
             let inner = Self(fields: field.shape.withoutFileReferences.fields).keys
@@ -150,7 +150,6 @@ struct SpecPatch {
 }
 
 extension SpecPatch {
-    /// Creates a patch builder for the spec of an object kind.
     init(of noun: ObjectNoun) {
         self.init(fields: noun.kind.shape.fields, example: noun.exampleOf(.set))
     }

@@ -108,7 +108,9 @@ struct Logins: CommandHandler {
         throw Failure("The login was interrupted", next: "rota login")
     }
 
-    /// Saves `token` in the selected context, or in a new one if that would lose something else.
+    /// Saves `token` in the selected context, else in the one named after its user, or a new one.
+    ///
+    /// A context is not reused if it lacks one of the URLs, or has a token file or a service token.
     private func save(
         _ token: PersonalToken
     ) throws(Failure) -> (context: String, replaced: PersonalToken?) {

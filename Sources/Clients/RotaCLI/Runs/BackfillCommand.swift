@@ -45,7 +45,7 @@ struct BackfillCommand: CommandHandler {
             return .done
         }
         if !given.has(RotaTable.confirmed) {
-            session.printNote(String(table(plan.content).dropLast()))
+            session.printNote(String(table(plan.content).dropLast()))  // Drops the newline.
         } else if options.limit != nil, let next = plan.next {
             session.warn(
                 "--limit reached, so later scheduled times are left out. For those, repeat the "
@@ -153,7 +153,6 @@ struct BackfillCommand: CommandHandler {
 }
 
 extension BackfillView.Outcome {
-    /// The description printed after this outcome's count.
     fileprivate var meaning: String {
         switch self {
         case .start: "will run"

@@ -96,7 +96,7 @@ struct KillCommands: CommandHandler {
         }
         jobs = runs.map(\.job).withoutDuplicates
         try session.confirm("Kill \(runs.count.counted("run")) of \(ObjectNoun(.job).titles(jobs))")
-        // Programs get a list, even of one run.
+        // Any count but 1 makes the report a list, which programs get even for one run.
         var report = ChangeReport(of: 0, session)
         defer { report.finish() }
         let body = KillRequest { $0.grace = given.duration(Self.grace) }
@@ -117,7 +117,7 @@ struct KillCommands: CommandHandler {
         of jobs: [String],
         named words: [String]
     ) async throws(Failure) -> [Encoded<RunView>] {
-        // A deleted job's name may have been reused, so the runs are found by that name.
+        // Match all active runs by name, since some may be of a deleted job whose name was reused.
         let all = try await ignoring(.notAllowed) {
             try await api.list(RunChoice.running.runs(of: nil))
         }

@@ -5,7 +5,6 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands that read runs.
 struct RunReading: CommandHandler {
     static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption.past("from", "The same as --since")
@@ -29,7 +28,7 @@ struct RunReading: CommandHandler {
     static func selectedJobs(_ session: Session) async throws(Failure) -> [String] {
         let words = session.invocation.texts(jobs)
         let names = try await ObjectNoun(.job).expanding(words, session)
-        // Each job takes a request of its own.
+        // Each job takes a request, so patterns are limited; any number of jobs may be named.
         let jobLimit = 200
         guard names.count <= max(jobLimit, words.count) else {
             throw .usage(
@@ -54,6 +53,7 @@ struct RunReading: CommandHandler {
             && ![Self.eachShard, Self.states, Self.failed, Self.nodes].contains(where: given.has)
         let rows = { table($0, groupingShards: groupsShards) }
         var seenTimes: Set<String> = []
+        // The API lists runs that await approval as open, so other open runs are dropped here.
         let wantsOnlyApprovals =
             given.texts(Self.states).contains(RunView.approvalWord)
             && !given.texts(Self.states).contains { OpenEnum<RunState>(text: $0) == .open }
@@ -66,7 +66,7 @@ struct RunReading: CommandHandler {
                 if wantsOnlyApprovals, run.state == .open { return run.approval == nil }
                 guard groupsShards, run.shards != nil else { return false }
                 let isFirstShard = seenTimes.insert("\(run.scheduledTime) \(run.job)").inserted
-                return !isFirstShard
+                return !isFirstShard  // One row stands for all shards of a scheduled time.
             },
             atEnd: { if let setting = $0.setting { retentionSettings.insert(setting) } }
         )
@@ -189,6 +189,7 @@ struct RunReading: CommandHandler {
                 ("try", "rota run approve \(run.id), or refuse"),
             ]
         }
+        // The chain's parameters are shown only where they differ from the run's own.
         let inherited = run.startParameters.filter { run.parameters[$0.key] != $0.value }
         let values = [
             ("parameter", run.parameters), ("chain", inherited), ("given", run.givenResults),
@@ -223,7 +224,6 @@ struct RunReading: CommandHandler {
 extension RunView: Titled {
     var title: String { "run/\(id)" }
 
-    /// The run's duration, or a dash.
     var durationText: String {
         durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-"
     }

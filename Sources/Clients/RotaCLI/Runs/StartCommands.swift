@@ -73,7 +73,6 @@ struct StartCommands: CommandHandler {
         return try await submit(submissions)
     }
 
-    /// Rejects `--follow` and `--graph` if there is more than one start.
     private func checkOptions(for count: Int) throws(Failure) {
         guard count > 1, let option = [Self.follow, Self.graph].first(where: given.has) else {
             return
@@ -200,6 +199,7 @@ struct StartCommands: CommandHandler {
             switch result {
             case .run(let id): return .run(id)
             case .notFound:
+                // Neither a run nor a start exists, so the chain may record an end without a run.
                 let query = GraphQuery(at: time)
                 let graph = try await poller.get(Endpoints.graph(job, query: query))?.content
                 if let graph, let end = try Chains.outcomeWithoutRun(of: job, in: graph) {

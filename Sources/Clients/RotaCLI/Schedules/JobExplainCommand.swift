@@ -7,7 +7,6 @@ internal import Vocabulary
 
 /// The command `job explain`, which puts an expression or a job's schedule into words.
 struct JobExplainCommand: CommandHandler {
-    /// The explanation of one schedule.
     private struct Explanation {
         var schedule: ScheduleView
         var calendar: CalendarUse?
@@ -33,7 +32,7 @@ struct JobExplainCommand: CommandHandler {
 
     func run() async throws(Failure) {
         let text = given.argument("EXPR|JOB") ?? ""
-        // A name has no blanks, and an expression has some or begins with @.
+        // A job's name is ASCII, has no blanks and does not begin with @.
         let isExpression =
             text.contains { $0 == " " || $0 == "\t" } || text.hasPrefix("@")
             || !text.allSatisfy(\.isASCII)
@@ -46,6 +45,7 @@ struct JobExplainCommand: CommandHandler {
 
     /// Whether `word` is a schedule such as `weekly`, and no job of that name can be found.
     private func isSentence(_ word: String) async -> Bool {
+        // Text that is not a sentence is returned unchanged.
         guard let cron = ifValid({ try ScheduleSentence.cron(of: word) }), cron != word else {
             return false
         }

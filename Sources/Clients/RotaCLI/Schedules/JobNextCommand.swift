@@ -135,6 +135,7 @@ struct JobNextCommand: CommandHandler {
                 )
                 return cron
             }
+            // This error suggests the fields `time_zone` and `first_day`, which are options here.
             let namesFields = error.reason.code == Reasons.sentences.wordsNotUnderstood("").code
             let options =
                 ". On the command line, use --\(zoneOption.name) and --\(firstDayOption.name)"
@@ -157,7 +158,7 @@ struct JobNextCommand: CommandHandler {
         var bounds = ScheduleBounds()
         bounds.first = try bound(Self.firstDayOption)
         bounds.last = try bound(Self.lastDayOption)
-        bounds.anchor = bounds.first == nil ? nil : .firstDay
+        bounds.anchor = bounds.first == nil ? nil : .firstDay  // Intervals count from the anchor.
         let cron = try Self.cron(of: text, warn: session.warn)
         let gap = given.text(Self.gapOption).flatMap(ClockChangePolicy.Gap.init(rawValue:))
         let overlap = given.text(Self.overlapOption).flatMap(
@@ -256,7 +257,6 @@ struct JobNextCommand: CommandHandler {
 }
 
 extension Session {
-    /// Returns the session's time formatter, switched to `zone`.
     func times(in zone: String) -> TimeText {
         TimeText(now: times.now, zone: zone, catalog: zones, form: times.form)
     }

@@ -2,7 +2,6 @@ internal import Vocabulary
 
 /// A line of `job next --batch`, like `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 struct ScheduleBatchQuery {
-    /// The reason a line is invalid.
     struct ValidationError: Error {
         let sentence: String
 

@@ -138,7 +138,7 @@ struct Upcoming: CommandHandler {
 
     /// Returns the next starts of all jobs, soonest first.
     ///
-    /// When first queried, a master scans only a few thousand jobs per request.
+    /// A master at first scans a few thousand jobs per request, so this repeats while it advances.
     private func soonest(_ query: UpcomingQuery) async throws(Failure) -> UpcomingView {
         var response = UpcomingView()
         var lastScannedCount: Int?

@@ -297,7 +297,6 @@ package final class APIClient: Sendable {
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
 
-    /// Builds, but does not send, the HTTP request for `endpoint` at the URL `master`.
     private func makeCall<Response>(
         _ endpoint: EndpointRequest<Response>,
         at master: String,
@@ -334,7 +333,6 @@ package final class APIClient: Sendable {
         )
     }
 
-    /// Returns the query string for `items` and the selected tenant.
     private func query(_ items: [(String, String)]) -> String {
         let tenant = settings.cluster.tenant.map { [("tenant", $0)] } ?? []
         let all = (items + tenant).map { "\($0.0)=\(PercentCoding.encode($0.1))" }
@@ -350,6 +348,7 @@ package final class APIClient: Sendable {
     ) throws(Failure) -> Encoded<Response> {
         let value = Wire.value(response.body)
         let hasRotaHeader = response.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
+        // A response is taken for Rota's by its headers or by the shape of its body.
         let isAllowedEmpty = mayBeEmpty && value == .object([:])
         guard let value, hasRotaHeader || isAllowedEmpty || Response.resembles(value) else {
             throw Failure(

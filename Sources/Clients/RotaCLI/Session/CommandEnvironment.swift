@@ -94,7 +94,6 @@ package protocol CommandClock: Sendable {
     func uniqueKey() -> String
 }
 
-/// Access to this machine's user accounts.
 package protocol CommandUsers: Sendable {
     /// The name of the user running this program.
     var caller: String { get }
@@ -136,7 +135,6 @@ package struct APICall: Sendable {
     }
 }
 
-/// An HTTP response from a master.
 package struct ClientResponse: Sendable {
     package let status: Int
     package let headers: [(name: String, value: String)]

@@ -92,10 +92,8 @@ package struct Failure: Error, Equatable, Sendable {
     /// Keeps `error` if it is a failure, and otherwise uses its description as the problem.
     init(_ error: any Error) { self = error as? Self ?? Self("\(error)".sanitized) }
 
-    /// The cause, or the problem if no cause is known.
     var detail: String { why ?? what }
 
-    /// The problem and its cause, as one text.
     var message: String { why.map { "\(what). \($0)" } ?? what }
 
     /// Returns a usage error for a mistake that the command table cannot detect.
@@ -162,7 +160,7 @@ package struct Failure: Error, Equatable, Sendable {
             else { return nil }
             return (index, OutputFormat.title(of: items[index]))
         }
-        var named = withHint(next)
+        var named = withHint(next)  // This makes a copy that keeps the errors and the response.
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
             named.why?.replace("items/\(index)/", with: "\(title.sanitized): ")
         }
@@ -184,7 +182,7 @@ package struct Failure: Error, Equatable, Sendable {
         let all = errors(in: problem).map { fieldError in
             fieldError.path.isEmpty ? fieldError.detail : "\(fieldError.path): \(fieldError.detail)"
         }
-        // A single error that already ends with the detail says everything.
+        // If the only error ends with the problem's detail, the detail is not repeated.
         if all.count == 1, let only = all.first,
             [only, only + "."].contains(where: { $0.hasSuffix(": " + why) })
         {
@@ -252,7 +250,6 @@ package struct Failure: Error, Equatable, Sendable {
         return .object(problem.members)
     }
 
-    /// Returns a copy with `next` as the suggested next step.
     func withHint(_ next: String?) -> Self {
         var advised = reworded(why: why, next: next)
         advised.errors = errors

@@ -22,6 +22,7 @@ package struct Session: Sendable {
         self.invocation = invocation
         self.system = system
         settings = try Settings(invocation, system: system)
+        // Ask before a change creates a tenant, except with `--yes` or in a `tenant` command.
         let mayCreateTenant =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
         let confirms = system.canPrompt && !mayCreateTenant
@@ -44,7 +45,6 @@ package struct Session: Sendable {
     /// An API client with a long timeout, for requests in which a master waits for other members.
     package var longTimeoutAPI: APIClient { api.withTimeout(.seconds(300)) }
 
-    /// Writes data to standard output.
     package func print(_ text: String) { system.print(text) }
 
     /// Writes an informational line to standard error, unless `--quiet` is set.

@@ -86,7 +86,7 @@ package struct Settings: Sendable {
         // Ignore the variable: it may name the context that `rota dev` is about to create.
         guard invocation.path != Dev.command.path else { return system.without([.context]) }
         let named = invocation.text(GlobalOption.context) ?? system.variable(.context)
-        // A user who selects the dev cluster must not reach the one in their environment.
+        // A user who selects the dev context must not reach a cluster named by their variables.
         let isSetElsewhere =
             named == DevContextFile.contextName && system.variable(.url) != nil
         return isSetElsewhere ? system.without(clusterVariables) : system

@@ -97,7 +97,7 @@ package struct TextTable {
 
     private func line(_ cells: [Cell], _ widths: [Int], _ styler: Styler) -> String {
         var line = ""
-        var gap = 0
+        var gap = 0  // Spaces are written only before text, so that no line ends with them.
         for (cell, width) in zip(cells, widths) {
             let text = cell.text.shortened(to: width)
             if !text.isEmpty {

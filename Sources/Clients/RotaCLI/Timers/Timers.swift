@@ -25,7 +25,6 @@ struct Timers: CommandHandler {
         "With --replace: a deadline beyond which replacing the timer cannot postpone it"
     )
     static let state = Option.state("Only timers in this state", among: TimerState.words)
-    /// The `--timer` option of `rota why`.
     static let whyOption = Option.text("timer", "KEY", "Explain what happened to this timer")
         .excluding("at")
 

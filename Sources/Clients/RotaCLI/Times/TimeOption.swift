@@ -54,7 +54,6 @@ struct PeriodOptions: Sendable {
 }
 
 extension Session {
-    /// Returns a parser for times in `zone`, or else in the user's zone.
     func timeReader(in zone: String? = nil) -> TimeReader {
         TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
     }

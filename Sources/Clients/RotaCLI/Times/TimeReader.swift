@@ -55,7 +55,6 @@ package struct TimeReader: Sendable {
         return !hasOffset && !isDistance && words != [nowKeyword]
     }
 
-    /// Returns the local date at `instant`.
     package func date(at instant: Instant) -> CivilDate {
         let offset = Int64(zones.offset(at: instant, in: zone) ?? 0)
         return CivilDate(daysSinceEpoch: (instant.unixSeconds + offset).floorDivided(by: 86_400))
@@ -151,6 +150,7 @@ package struct TimeReader: Sendable {
     /// Returns the instants with the local time `civil`: two if a clock change repeats it.
     private func instants(showing civil: Instant) -> [Instant] {
         let first = zones.firstInstant(showing: civil, in: zone)
+        // If clocks go back within a day, the later offset may give a second such instant.
         let laterOffset = zones.offset(at: first + Self.day, in: zone) ?? 0
         let second = civil + .seconds(-laterOffset)
         let isRepeated = second > first && zones.offset(at: second, in: zone) == laterOffset

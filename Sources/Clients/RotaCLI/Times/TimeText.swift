@@ -7,7 +7,6 @@ package import Vocabulary
 package struct TimeText: Sendable {
     package typealias Formatter = @Sendable (Instant) -> String
 
-    /// The style in which times are shown.
     package enum Form: Sendable {
         /// Relative times, for a terminal.
         case relative
@@ -38,7 +37,7 @@ package struct TimeText: Sendable {
     package func iso(_ instant: Instant) -> String {
         let offset = offset(at: instant)
         guard offset != 0 else { return instant.description }
-        let local = (instant + .seconds(offset)).description.dropLast()
+        let local = (instant + .seconds(offset)).description.dropLast()  // Drop the `Z`.
         return local + Self.text(ofOffset: offset)
     }
 
@@ -46,8 +45,8 @@ package struct TimeText: Sendable {
     package func absolute(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
         let offset = offset(at: instant)
-        var clock = (instant + .seconds(offset)).description.dropLast()
-        if isRelative { clock = clock.prefix { $0 != "." } }
+        var clock = (instant + .seconds(offset)).description.dropLast()  // Drop the `Z`.
+        if isRelative { clock = clock.prefix { $0 != "." } }  // A terminal shows no fractions.
         if clock.hasSuffix(":00") { clock = clock.dropLast(3) }
         let gap = offset == 0 ? "" : " "
         return String(clock).replacing("T", with: " ") + gap + Self.text(ofOffset: offset)
@@ -138,6 +137,5 @@ package struct TimeText: Sendable {
 
 extension Instant {
     var dateInUTC: CivilDate { CivilDate(daysSinceEpoch: unixSeconds.floorDivided(by: 86_400)) }
-    /// The time without its fraction of a second.
     var toTheSecond: Self { Self(unixSeconds: unixSeconds) }
 }

@@ -56,7 +56,7 @@ package struct MemberDoctor: Sendable {
     /// Repeats these checks and `more` until cancelled, and stores those that fail twice in a row.
     package func keepChecking(_ more: () async -> [CheckResult]) async {
         var suspects: [FailedCheck] = []  // The failures of the previous round.
-        // A previous process of this member may have left a report.
+        // Whether the store may hold a report to clear, as from a previous process of this member.
         var hasReport = true
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
@@ -64,13 +64,13 @@ package struct MemberDoctor: Sendable {
             let results = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
             let failures = results.compactMap { $0.failure(foundBy: settings.name) }
             let former = suspects
-            suspects = []
+            suspects = []  // It is set again below, once the report is stored.
             let lasting = failures.filter { failure in
                 former.contains { $0.member == failure.member && $0.name == failure.name }
             }
             guard hasReport || !failures.isEmpty else { return }
             hasReport = true
-            // If this throws, the round does not count: a store outage is reported separately.
+            // If this throws, the next round starts afresh; a store outage is reported separately.
             try await store.report(lasting, by: settings.name, at: SystemClock.wall)
             hasReport = !lasting.isEmpty
             suspects = failures
@@ -101,7 +101,7 @@ package struct MemberDoctor: Sendable {
         await monitor.loop(.selfCheckWatch, every: settings.timings.selfCheck) {
             let isBroken = monitor.failures[.loop(BackgroundLoop.selfCheck.rawValue)] != nil
             let former = rounds
-            if isBroken { rounds = 0 }
+            if isBroken { rounds = 0 }  // The count restarts if the report below throws.
             guard isBroken || former > 0 else { return }
             // Failures are reported from the second stored round on; an empty report clears them.
             let checkResults = isBroken && former > 0 ? monitor.checkResults : []
@@ -141,7 +141,7 @@ package struct MemberDoctor: Sendable {
         )
         let local = await own + unreadable + [CheckResult.store { store }] + more()
         let results = await local + ports + proxies
-        // A process that can open no file finds time zones missing and members unreachable.
+        // Without free file descriptors other checks fail misleadingly, so report the cause.
         guard let cause = CheckResult.ofOpenFiles() else { return results }
         return [cause] + monitor.checkResults
     }

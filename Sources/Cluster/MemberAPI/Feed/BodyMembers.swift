@@ -84,7 +84,7 @@ struct BodyMembers {
         while let byte = next {
             offset += 1
             if byte == UInt8(ascii: "\"") { return true }
-            guard byte >= 0x20 else { return false }
+            guard byte >= 0x20 else { return false }  // Control characters must be escaped.
             guard byte == UInt8(ascii: "\\") else { continue }
             // Accept only escapes that the writer emits; leave surrogates to the full parser.
             guard let escaped = next, #""\nrt"#.utf8.contains(escaped) else { return false }

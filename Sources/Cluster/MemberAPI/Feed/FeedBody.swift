@@ -87,7 +87,7 @@ package final class FeedBody: HTTPBodyStream {
     private static let turns = TenantSerialQueue()
 
     private let cursor: FeedCursor
-    /// The tenant whose queue in `turns` this feed uses; `nil` if it covers all tenants.
+    /// The first of this feed's tenants, whose queue in `turns` it uses; `nil` if it covers all.
     private let tenant: String?
     private let form: FeedFormat
     private let intervals: FeedIntervals
@@ -157,7 +157,7 @@ package final class FeedBody: HTTPBodyStream {
         if hasEnded { return nil }
         if isOpening, form == .serverSentEvents { return form.preamble }
         do throws(FeedError) {
-            // A listing never waits for changes, so it is read within the tenant's turn.
+            // Wait for changes outside the tenant's turn; a listing never waits, so read it inside.
             let isListing = cursor.resumable == nil
             let changes = isListing ? [] : try await cursor.next(timeout: intervals.keepAlive)
             return try await Self.turns.run(for: tenant) { () async throws(FeedError) in

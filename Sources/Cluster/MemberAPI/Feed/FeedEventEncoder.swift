@@ -113,7 +113,7 @@ extension [UInt8] {
         append(UInt8(ascii: "\""))
     }
 
-    /// Appends the separator `separator`, then `number` as two digits.
+    /// Appends `separator`, then `number` as two digits.
     fileprivate mutating func append(_ separator: UInt8, _ number: Int64) {
         append(separator)
         append(UInt8(0x30 + number / 10))

@@ -120,7 +120,7 @@ final class TopicBody: HTTPBodyStream {
             text.append(record, type: item.type, resumable: position, to: &bytes)
             form.close(&bytes)
         }
-        // Nothing is sent if there are no events and the position is `resumePoint` already.
+        // Advance to `resumePoint`; stay silent if there are no events and it was reached already.
         let isSilent = state.withLock { state in
             defer {
                 if let resumePoint { state.position.list = max(state.position.list, resumePoint) }

@@ -70,7 +70,7 @@ package struct TopicFeed: Sendable {
         throw Problems.feeds.releaseLacksRunEvents(names, "\(first.release)")
     }
 
-    /// Returns the client's start position, after checking that its run events are still kept.
+    /// Returns `since`, with run events starting now if it has none; throws if they have expired.
     private func start(_ since: FeedPosition?, _ topics: FeedTopics) async throws -> FeedPosition {
         var start = since ?? FeedPosition(list: .zero)
         guard topics.hasEvents else {

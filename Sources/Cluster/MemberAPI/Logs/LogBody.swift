@@ -105,7 +105,7 @@ package actor LogBody: HTTPBodyStream {
 
     package func next() async throws -> [UInt8]? {
         if offset < 0 {
-            let end = try await reader.read(run, from: 0, limit: 1).end
+            let end = try await reader.read(run, from: 0, limit: 1).end  // Only the end is needed.
             offset = max(0, end + max(offset, -end))
         }
         while !hasEnded, !isCancelled.withLock({ $0 }) {

@@ -42,7 +42,7 @@ struct LogLocator {
             if let storeFailure {
                 throw Problems.logs.logStoreUnreadable(run.id, "\(storeFailure)")
             }
-            // A run that was lost with its host may not have written anything.
+            // A run lost with its host may have written nothing, so its shared log counts as empty.
             guard run.state == .lost, !proxy.isPresent(run.node), var log = sharedLog(of: run),
                 await ifAvailable({ try await log.isAwaited() }) == false
             else { throw error }
@@ -148,6 +148,7 @@ struct LogLocator {
 
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
         let (store, id, tenant) = (proxy.store, run.id, run.name.tenant)
+        // The closure is `isAwaited`: whether the log may still appear or grow.
         return RemoteLog(node: run.node, address: address, client: proxy.client, tenant: tenant) {
             () async throws(LogError) in
             let found: RunRecord?

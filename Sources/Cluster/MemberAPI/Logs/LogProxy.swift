@@ -77,13 +77,14 @@ package struct LogProxy: Sendable {
         guard let (log, first) = found, first.isComplete,
             let facts = await ifSuccessful({ try await log.facts(of: run.id) })
         else { return nil }
-        // Omit dropped results, whose logged value is stale, unless only the total was too large.
+        // A dropped result's logged value is stale, unless only the total size was too large.
         return facts.results.filter { [nil, .total].contains(run.values.dropped[$0.key]) }
     }
 
     /// The end of what `run` printed, without Rota's notes; waits briefly for the log to be closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...Self.outputRetries {
+            // `first`, a minimal first page, tells where the log ends and whether it is closed.
             guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
                 first.isComplete || log.location == .abandoned || round == Self.outputRetries
             else {

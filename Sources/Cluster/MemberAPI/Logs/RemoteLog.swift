@@ -78,7 +78,7 @@ struct RemoteLog: LogReader {
                 return Self.emptyPage
             }
         }
-        // A node of release 0.1.0 ignores `packed` and returns JSON.
+        // `packed` limits a binary page. A node of 0.1.0 ignores it, and sends JSON up to `limit`.
         let query =
             "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
             + "&packed=\(min(limit, LogPage.copyingBytes))"
@@ -128,7 +128,7 @@ struct RemoteLog: LogReader {
         evenIfEmpty: Bool = false,
         at now: Instant
     ) -> LogPage {
-        // Do not repeat the note to a reader that has already reached the end of some output.
+        // Add the note only if this page has output, or to an empty log if `evenIfEmpty` is set.
         let addsNote = page.next > offset || (evenIfEmpty && page.end == 0)
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
         return LogPage(

@@ -24,7 +24,6 @@ package final class OpenResponse: Sendable {
         var isRevoked = false
     }
 
-    /// The result of authenticating the caller again.
     enum AuthState {
         case signedIn(Principal)
         case signedOut
@@ -67,6 +66,7 @@ package final class OpenResponse: Sendable {
         let result = await unlessRevoked(route) { late in
             if case .stream(let stream) = late.body { stream.cancel() }
         }
+        // Only a stream stays watched; any other response, or a revoked request, ends here.
         guard var response = result, case .stream(let stream) = response.body else {
             close()
             return result ?? Self.revokedProblem.response
@@ -136,6 +136,7 @@ package final class OpenResponse: Sendable {
         }
     }
 
+    /// Marks the response as revoked; only the first call cancels the stream and wakes the waiter.
     private func revoke() {
         let former = state.withLock { state in
             defer {

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Limits each tenant and caller to a share of this member's connections, so none takes them all.
 ///
-/// The eighth of the connections that no `Use` gets is reserved for members and `/healthz`.
+/// Streams get 1/2, requests 1/4 and relays 1/8; the rest is reserved for members and `/healthz`.
 package final class ConnectionShares: Sendable {
     /// The purpose of a connection; each has its own pool of slots.
     package enum Use: CaseIterable, Sendable {
@@ -101,6 +101,7 @@ package final class ConnectionShares: Sendable {
     /// Acquires a slot for `party`; throws if its share is used up.
     func acquire(_ use: Use, for party: ShareParty) throws -> Slot {
         let holder = party.holder
+        // The table returns the limit that is exceeded, so `nil` means that it granted a slot.
         guard let exceeded = tables.withLock({ $0[use]?.acquire(for: holder) }) else {
             return Slot { self.tables.withLock { $0[use]?.release(for: holder) } }
         }

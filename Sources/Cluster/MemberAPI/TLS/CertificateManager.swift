@@ -107,7 +107,7 @@ package final class CertificateManager: CertificateSource {
                 }
             }
             if let lifetime = certificate?.lifetime, lifetime > .zero {
-                pause = min(pause, lifetime / 12)
+                pause = min(pause, lifetime / 12)  // Check a short-lived certificate more often.
             }
             await Task.pause(for: pause)
         }

@@ -22,10 +22,8 @@ package struct TimerRoutes: Sendable {
     private let members: @Sendable () -> [Member]
     private let wait: @Sendable (ObjectKey, Instant?, Int) async -> Reason?
 
-    /// Creates the timer routes of `member`.
-    ///
-    /// `wait` returns what blocks a job's timers on all nodes as far as `member` can tell, either
-    /// now or at a given future time. Its last argument is the build that has set the timer.
+    /// `wait` takes a job, a future time or `nil` for now, and the build that has set a timer; it
+    /// returns what blocks the job's timers on all nodes, as far as `member` can tell.
     package init(
         _ operations: Operations,
         logs: LogProxy,
@@ -199,13 +197,14 @@ package struct TimerRoutes: Sendable {
         var budget = ByteBudget(Self.listReadBytes)
         // The states are read in turn, so a timer that changes meanwhile could be met twice.
         var seen = Set<TimerKey>()
-        // Within a state, timers are ordered by time, so the time filters bound what is read.
+        // A state's timers are ordered by time, so reading can begin just before `since`.
         let first = query.since.map {
             TimerPosition(at: $0 - .milliseconds(1), keyHash: TimerHash(0))
         }
         // Begin at the cursor's state, if any, and read the wanted states until the page is full.
         for state in TimerCursor.order.drop(while: { !(start?.state).isNil(or: $0) })
         where wanted.isNil(or: state) && page.next == nil {
+            // The `reason` filter matches failures, and done or cancelled timers have none.
             if query.reason != nil, state == .done || state == .cancelled { continue }
             let isFiltered = query.reason != nil || query.prefix != nil || query.group != nil
             try await operations.timers.readTimers(

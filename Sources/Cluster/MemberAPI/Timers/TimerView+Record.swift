@@ -30,6 +30,7 @@ extension TimerView {
         nextDue = timer.next?.due
         let text = timer.plan.data.payload
         payload = text.isEmpty ? nil : JSON.portable(text) ?? .string(text)
+        // The original text is included only if encoding `payload` would not reproduce it.
         if let payload, !JSON.bytes(payload).elementsEqual(text.utf8) { payloadText = text }
         parameters = timer.plan.data.parameters
         group = timer.group?.text

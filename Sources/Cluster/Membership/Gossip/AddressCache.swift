@@ -66,7 +66,7 @@ final class AddressCache: Sendable {
         state.withLock { state in
             if let known = state.numeric[peer] { return [known] }
             guard let address = SocketAddress(peer.text) else {
-                _ = lookup(of: peer, in: &state)
+                _ = lookup(of: peer, in: &state)  // Starts a lookup if one is needed.
                 return state.resolutions[peer]?.addresses ?? []
             }
             if state.numeric.count >= Self.limit { state.numeric = [:] }

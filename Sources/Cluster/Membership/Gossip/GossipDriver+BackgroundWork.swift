@@ -61,7 +61,7 @@ extension GossipDriver {
         relay(new, to: position)
     }
 
-    /// Gossips the `new` batches if there are few; otherwise only announces `position`.
+    /// Announces `position`, and gossips `new` unless it has more than `relayLimit` batches.
     private func relay(_ new: [ChangeBatch], to position: Position) {
         if new.count <= Self.relayLimit {
             for batch in new { handle(.published(batch)) }
@@ -187,7 +187,7 @@ extension GossipDriver {
             try await streamService.fetch(into: installation, from: address, above: above)
         } catch {
             switch SnapshotFetchError(error) {
-            case .stream, .busy: await list.pauseInstallation()
+            case .stream, .busy: await list.pauseInstallation()  // The received part is kept.
             case .gone, .list: await list.dropInstallation()
             }
             throw error

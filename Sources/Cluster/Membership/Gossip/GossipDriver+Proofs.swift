@@ -38,7 +38,7 @@ extension GossipDriver {
         proof == nil || provenPeers.contains(peer, at: frames.position)
     }
 
-    /// Has `peer` checked at `address`, and keeps `packet` for the case that it passes.
+    /// Holds `packet` back, and starts a check of `peer` at `address` unless one is in progress.
     func postpone(
         _ packet: PostponedPacket,
         until peer: ProvenPeers.Peer,
@@ -60,8 +60,8 @@ extension GossipDriver {
         let epoch = await provenEpoch(at: address, name, position)
         provenPeers.record(peer, provenIn: epoch)
         guard epoch != nil else {
-            await Task.pause(for: Self.refusalPause)
-            _ = provenPeers.endCheck(of: peer)
+            await Task.pause(for: Self.refusalPause)  // No new check starts until this one ends.
+            _ = provenPeers.endCheck(of: peer)  // This drops the postponed packets.
             return
         }
         resume(provenPeers.endCheck(of: peer))

@@ -59,6 +59,7 @@ extension GossipDriver {
             )
         case .unknownKey(let id): warn(ofKey: id, from: peer)
         case .keyRefused(let ours, let theirs):
+            // The peer lacks our key. If we also lack its key, either side may be out of date.
             if keys.ring[theirs] == nil { return warn(ofKey: theirs, from: peer) }
             guard shouldWarn("key-refused", of: peer) else { return }
             log.warning(

@@ -6,7 +6,6 @@ internal import LockLease
 internal import Platform
 package import Vocabulary
 
-/// The intervals of replica maintenance.
 package struct UpkeepTuning: Equatable, Sendable {
     /// How often a few rows are read back and verified; zero disables automatic scrubbing.
     package var scrubInterval = Duration.seconds(2)

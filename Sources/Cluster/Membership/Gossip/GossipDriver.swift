@@ -23,7 +23,6 @@ package actor GossipDriver {
         case prove(ProvenPeers.Peer, at: SocketAddress, NodeName?, Position?)
         /// Ask the store for the changes that no member could supply.
         case catchUp
-        /// Run replica maintenance.
         case upkeep
         case saveMembers([String])
         case saveBootEpoch(UInt64)
@@ -502,7 +501,7 @@ package actor GossipDriver {
         }
     }
 
-    /// Encodes a packet for a non-member, no larger than what it sent us; `nil` if nothing fits.
+    /// Encodes a packet for a non-member; a reply must fit the size of its request, or is `nil`.
     private func encode(_ frames: [Frame], toNonMember address: SocketAddress) -> [UInt8]? {
         var frames = frames
         var budget = PacketCipher.overhead + PacketFilter.pingLength
@@ -550,6 +549,7 @@ package actor GossipDriver {
         case .ping: return .pong(machine.sender)
         case .pull, .snapshot, .audit: break
         }
+        // `handle` has stored the machine's reply, if any, under this request's number.
         return replies.removeValue(forKey: requestCount)
             ?? .refused("this member could not compare member lists for this request")
     }

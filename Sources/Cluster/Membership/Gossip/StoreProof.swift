@@ -72,7 +72,7 @@ package final class StoreProof: Sendable {
         let next = await ifAvailable {
             try await replica.changes(after: position.revision, limit: 1)
         }
-        if next?.first?.previous == position { return true }
+        if next?.first?.previous == position { return true }  // A commit continues from it.
         let head = try await store.identify().head
         guard position.revision < head.revision else { return position == head }
         do throws(StoreError) {

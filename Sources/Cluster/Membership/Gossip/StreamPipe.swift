@@ -92,7 +92,7 @@ struct StreamPipe {
         } catch {
             throw .system(error.code)
         }
-        try await readiness.wait(for: watch.descriptor)
+        try await readiness.wait(for: watch.descriptor)  // Readable once the socket is writable.
         let code = socket.connectionError
         guard code == 0 else { throw .system(code) }
         onConnect()
@@ -160,6 +160,7 @@ struct StreamPipe {
             secret: secret
         )
         var pipe = StreamPipe(raw, out: streamKeys.fromServer, in: streamKeys.fromClient)
+        // Read the empty first frame, which decrypts only if the client has the key.
         guard try await pipe.receive(limit: 0, frameLimit: FrameSealer.overhead).isEmpty else {
             throw .foreign
         }
@@ -260,7 +261,7 @@ private struct RawPipe {
         while !rest.isEmpty {
             guard let count = socket.write(rest) else { throw .closed }
             rest = rest.dropFirst(count)
-            guard count == 0 else { continue }
+            guard count == 0 else { continue }  // Wait only if the socket has accepted nothing.
             if watch == nil {
                 do throws(SystemError) { watch = try WriteWatch(of: socket) } catch {
                     throw .system(error.code)

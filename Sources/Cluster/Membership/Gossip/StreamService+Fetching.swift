@@ -5,7 +5,6 @@ internal import JobList
 internal import Platform
 internal import Vocabulary
 
-/// Why a snapshot could not be fetched.
 enum SnapshotFetchError: Error, Equatable {
     case stream(GossipStreamError)
     /// The peer is at its limit of concurrent snapshots, or we are already installing one.
@@ -14,7 +13,6 @@ enum SnapshotFetchError: Error, Equatable {
     case gone(String)
     case list(ReplicaError)
 
-    /// Classifies an error that was thrown during a fetch.
     init(_ error: any Error) {
         switch error {
         case let error as Self: self = error
@@ -38,7 +36,7 @@ extension StreamService {
         from address: SocketAddress,
         above: Revision
     ) async throws {
-        let (ticket, readiness) = begin(Self.timeout)
+        let (ticket, readiness) = begin(Self.timeout)  // Adds the stream to `open`.
         defer { open[ticket] = nil }
         var pipe = try await StreamPipe.dial(address, keys: keys, readiness: readiness)
         while true {
@@ -46,7 +44,7 @@ extension StreamService {
             case .finished: return
             case .chunk(let key, let base):
                 let request = StreamRequest.snapshot(after: key, base: base)
-                let above = base == nil ? above : nil
+                let above = base == nil ? above : nil  // Only a new download is checked.
                 try await fetchChunks(request, above: above, into: installation, over: &pipe)
             case .changes(let revision):
                 resetTimeout(of: &pipe, ticket)

@@ -34,8 +34,7 @@ actor StreamService {
     /// The deadline of each open stream, by ticket.
     var open: [UInt64: Readiness] = [:]
     private var lastTicket: UInt64 = 0
-    /// How many snapshots are being sent right now.
-    private var snapshotsServed = 0
+    private var snapshotsServed = 0  // How many are being sent right now.
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -197,7 +196,7 @@ actor StreamService {
         }
     }
 
-    /// The revision from which this replica has changes, or `nil` if it has all after `base`.
+    /// `nil` if `base` is in this replica's history; otherwise the revision to report as oldest.
     private func horizon(ifLacking base: Position) async -> Revision? {
         let have = await list.position()
         if have == base { return nil }

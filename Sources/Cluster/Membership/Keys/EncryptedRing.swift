@@ -83,7 +83,7 @@ package struct EncryptedRing: Equatable, Sendable {
         Array("rota ring \(version) \(cluster)".utf8)
     }
 
-    // JSON encoding.
+    // JSON encoding, in which `sealed` holds `encrypted` and `letters` holds `wrappedKeys`.
 
     private enum Key: String { case version, use, cluster, keys, sealed, letters }
 

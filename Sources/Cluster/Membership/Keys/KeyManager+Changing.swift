@@ -119,7 +119,7 @@ extension KeyManager {
         } catch {
             throw .store(error)
         }
-        throw .lacking
+        throw .lacking  // The store's ring is invalid, another cluster's, or still newer than ours.
     }
 
     /// The edits that store `ring` for the remaining members, and unregister the others.
@@ -136,6 +136,7 @@ extension KeyManager {
         }
         if let removed {
             members[removed] = nil
+            // The previous ring is the last one that the member can have received.
             let body = MemberRemoval(ringVersion: ring.version - 1).body
             edits.append(Self.edit(MemberDocument.key(of: removed), body, expecting: .any))
         }

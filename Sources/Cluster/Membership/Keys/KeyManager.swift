@@ -121,16 +121,17 @@ package final class KeyManager: Sendable {
         } catch .cancelled {
             return
         } catch {
-            log.debug("keys.list-restarted", ["why": "\(error)"])
+            log.debug("keys.list-restarted", ["why": "\(error)"])  // `run` opens a new cursor.
         }
     }
 
+    /// Whether `change` calls for a sync; only masters react to the records of other members.
     private func requiresSync(_ change: ObjectRecord) -> Bool {
         guard change.key == MemberDocument.key(of: local.name) else {
             return isMaster || change.key.kind == .keyring
         }
-        // Register again only if the record is gone or invalid, since two hosts with the same name
-        // must not keep overwriting each other.
+        // This is our own record. Register again only if it is gone or invalid, since two hosts
+        // with the same name must not keep overwriting each other.
         return MemberDocument(change.body) == nil
     }
 
@@ -209,7 +210,7 @@ package final class KeyManager: Sendable {
         let key = MemberDocument.key(of: local.name)
         let record = try await store.object(key)
         let isCurrent = record?.isDeleted == false && record?.body == document.body
-        // Every process commits once: that is how other members recognize its store.
+        // A new process commits even if nothing has changed, to prove to others which store it has.
         if isCurrent, !gossip.needsRegistration { return }
         guard MemberRemoval(record)?.bars(keys.ring) != true else {
             log.error("member.removed", ["why": "\(MemberRemoval.removedError(of: local.name))"])
@@ -341,8 +342,7 @@ package final class KeyManager: Sendable {
         }
     }
 
-    /// An edit that stores `ring`, encrypted for `recipients` and this member, provided that the
-    /// stored ring is still `record`.
+    /// An edit that stores `ring` for `recipients` and this member, unless `record` has changed.
     func edit(
         _ ring: KeyRing,
         to recipients: [NodeName: PublicIdentity],

@@ -75,7 +75,6 @@ extension KeyRing {
 
     package subscript(id: KeyID) -> Entry? { entries.first { $0.id == id } }
 
-    /// The active key, which encrypts.
     package var activeKey: SecretKey {
         guard let entry = self[used] else { preconditionFailure("key \(used) is not in its ring") }
         return entry.key

@@ -60,9 +60,8 @@ package struct MemberServices: Sendable {
     /// Opens the folder, store, replica, keys and gossip sockets, in that order.
     ///
     /// `openStore` receives the store's URL and the member's folder. It is injected, so that this
-    /// module depends on no back end.
-    ///
-    /// `onChange` is called on gossip's thread, in order; it must not block.
+    /// module depends on no back end. `onChange` is called on gossip's thread, in order; it must
+    /// not block.
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func open(
@@ -81,7 +80,7 @@ package struct MemberServices: Sendable {
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)
         let keys = GossipKeys(try KeyFiles.ring(given: plan.member.keyRing, folder: folder))
-        // A member may start in a store outage; the key manager rechecks when it registers.
+        // A removed member may not start. In a store outage, the key manager checks that later.
         let record = await ifSuccessful {
             try await store.object(MemberDocument.key(of: plan.member.name))
         }

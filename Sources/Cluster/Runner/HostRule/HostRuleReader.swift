@@ -20,9 +20,8 @@ package struct HostRuleError: Error, Equatable, Sendable, CustomStringConvertibl
 /// Empty lines and text after `#` are ignored. A keyword may be repeated to add values. Unknown
 /// keywords are errors, because a partly understood rule allows too much.
 package struct HostRuleReader {
-    package static let limit = 65_536
+    package static let limit = 65_536  // The maximum size of a rule file, in bytes.
 
-    /// The keyword that starts a line.
     private enum Keyword: String, CaseIterable {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
@@ -31,7 +30,6 @@ package struct HostRuleReader {
         case hostNetwork = "host-network"
         case advice, isolation
 
-        /// A hint that describes the keyword's values.
         var usage: String {
             switch self {
             case .user: "write names of users, such as user backup www-data"
@@ -131,7 +129,8 @@ package struct HostRuleReader {
             throw error("there is no rule \"\(first)\": \(advice)")
         }
         guard !values.isEmpty else { throw error("\(first) has no value; \(word.usage)") }
-        // A keyword that has a value after it is taken for the start of another line.
+        // A keyword with a value after it suggests two joined lines, except on lines that hold
+        // tenant names or free text.
         let second = values.dropLast().first { Keyword(rawValue: $0)?.isUnambiguous == true }
         if let second, ![.serve, .tenant, .advice].contains(word) {
             throw error("\(second) is on the same line as \(first); move it to a new line")

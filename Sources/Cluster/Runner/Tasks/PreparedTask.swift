@@ -1,4 +1,4 @@
-// The part of a task's start whose duration somebody else decides: files, users and programs.
+// The steps of a task's start that may block: reading files, looking up users, starting programs.
 
 internal import HTTPClient
 internal import LogSink
@@ -42,7 +42,7 @@ struct PreparedTask: Sendable {
 
     /// Reads the files and looks up the users of `order`; a shell task is started too.
     ///
-    /// `start` is `nil` unless ``mayBlock(_:)``; its `wait` methods only record what is awaited.
+    /// `start` is `nil` unless ``mayBlock(_:)``. `start.wait…` only notes what may block next.
     init(_ order: RunOrder, at host: TenantHost, folders: RunFolders, as start: StartingTask?) {
         inputs = TaskInputs(order: order, host: host)
         do throws(SpawnError) {

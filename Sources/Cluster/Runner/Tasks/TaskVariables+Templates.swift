@@ -118,7 +118,7 @@ extension JobSpec {
             }
         }
         if case .http(let task) = task {
-            // A server's response may quote the path that was requested.
+            // A response may quote a secret URL's path, with or without its query; `/` is left out.
             for value in task.secretsInURL.compactMap({ secrets[$0] }) {
                 let path = value.contains("://") ? HTTPTask.path(of: String(value.trimmed)) : ""
                 escaped += [TaskTemplate.escapedForURL(value)]

@@ -18,7 +18,7 @@ struct TenantHost: Sendable {
     let secrets: SecretResolver
     /// The root of the runs' cgroups; `nil` if runs get none.
     let cgroups: CgroupRoot?
-    /// The user of Rota's own helpers if it is ``taskUser``, and the effective one, once looked up.
+    /// The cached users for Rota's helpers: ``taskUser``, if set, and the one that they run as.
     var helperUsers: (task: HostUser?, effective: HostUser)?
 
     /// Looks up the user of helpers, so that ``command(running:_:environment:)`` does not block.
@@ -140,6 +140,7 @@ struct TenantHost: Sendable {
             try Self.certificates(in: path, called: "tls")
         }
         guard let certificate = files.certificate else { return identity }
+        // Without a key file, the certificate's file holds both, and is read as a secret.
         identity.keyText = try SpawnError.forbidding {
             try secrets.value(of: files.key ?? certificate, called: "tls.key")
         }

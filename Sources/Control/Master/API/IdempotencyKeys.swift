@@ -31,6 +31,7 @@ struct IdempotencyKeys {
             ifValid({ try call.document() })?["password"] == nil,
             let scope = try call.idempotencyScope()
         else { return try await route.handler(call) }
+        // Keys are stored by period, and looked up in the current period and the previous one.
         let period = master.clock.now.unixSeconds / Self.periodSeconds
         let prefixes = [period, period - 1].map { "local/request/\($0)/" }
         let keys = prefixes.map { $0 + Hashing.digest(scope).description }
@@ -101,7 +102,7 @@ struct IdempotencyKeys {
 
     /// Returns the saved response, or `nil` once this master may handle the request.
     ///
-    /// While a master handles it, the response's key holds the time at which it began.
+    /// The response's key holds an integer, the time at which handling began, until it is saved.
     private func awaitTurn(under keys: [String], isFirst: Bool) async throws -> Value? {
         let deadline = SystemClock.monotonic + Self.longestWait
         return try await Ledger.retrying {
@@ -132,7 +133,7 @@ struct IdempotencyKeys {
     /// Saves the response; `nil` clears the key, so that a retry can execute the request.
     private func save(_ response: Value?, under key: String) async {
         do {
-            // A slow attempt may find that another attempt has already saved its response.
+            // A string is a response, which another attempt has saved while this one was slow.
             let present = try await ledger.values([key])[key]
             guard present?.string == nil else { return }
             try await ledger.post(LedgerWrite.replace(key, present, by: response))

@@ -24,6 +24,7 @@ struct KeyRoutes: RouteGroup {
     private func list() async -> KeyListing {
         let ring = master.keyRing
         let holders = await KeyHolders.fetch(master)
+        // The ring is encrypted for no recipient; only its labels are needed.
         let keys = EncryptedRing(ring, to: [:]).labels.map { label in
             var key = KeyView()
             key.head = KeyHead(label.id, fingerprint: label.fingerprint, in: ring)
@@ -105,7 +106,7 @@ struct KeyRoutes: RouteGroup {
         let id = try key(request.path)
         // First check for errors that don't depend on which members encrypt with the key.
         let ring = try await master.changeKeys { ring throws(KeyRingError) in
-            _ = try ring.removing(id)
+            _ = try ring.removing(id)  // The result is discarded, so the ring stays as it is.
             return ring
         }
         let holders = await KeyHolders.fetch(master)
@@ -166,7 +167,6 @@ extension MasterContext {
         do { return try await body(keys) } catch { throw Problem(error) }
     }
 
-    /// Applies `change` to the stored key ring, and returns the resulting ring.
     func changeKeys(
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing

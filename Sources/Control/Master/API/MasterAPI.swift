@@ -11,7 +11,6 @@ internal import Operations
 internal import Synchronization
 internal import Vocabulary
 
-/// Puts the routes of all resources together.
 enum MasterAPI {
     /// All routes; those `markedIdempotent` handle retries themselves, and need no saved response.
     static func routes(_ master: MasterContext) -> [Route] {
@@ -112,7 +111,6 @@ enum MasterAPI {
     }
 }
 
-/// Counts responses by method and status.
 final class RequestCounters: Sendable {
     private struct Key: Hashable {
         let method: String

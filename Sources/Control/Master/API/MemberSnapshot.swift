@@ -128,7 +128,6 @@ struct MemberSnapshot: Sendable {
         return theirs >= ours ? 0 : Int64(ours - theirs)
     }
 
-    /// Classifies a clock offset by comparing it with `clockWarning` and `clockLimit`.
     static func clock(_ offset: Duration?) -> MemberView.Clock {
         guard let size = offset?.magnitude else { return .unknown }
         if size > clockLimit { return .out }
@@ -211,8 +210,8 @@ struct ClockSnapshot: Sendable {
     func reason(_ offset: Duration) -> Reason {
         Reasons.health.clockSkewed(
             Int(offset.magnitude.milliseconds),
-            offset < .zero,
-            ahead != .zero
+            offset < .zero,  // Whether it is behind.
+            ahead != .zero  // Whether it is compared with the majority instead of this master.
         )
     }
 }

@@ -79,7 +79,7 @@ struct PendingStartRoutes: RouteGroup {
 extension MasterContext {
     /// A reader whose diagnoses name other jobs only if `caller` may see them all.
     func waitReader(for caller: Caller?) -> WaitReader {
-        let namesJobs = caller.map { $0.app == nil } ?? false
+        let namesJobs = caller.map { $0.app == nil } ?? false  // An app's token may not.
         return WaitReader(store: store, replica: replica, members: members, namesJobs: namesJobs)
     }
 

@@ -41,7 +41,7 @@ struct RunRoutes: RouteGroup {
                 of: request.path,
                 within: request.call.filter
             )
-            // The plan only supplies warnings; the retry reports its errors, unless it is a repeat.
+            // Only the plan's warnings are used. Errors come from the retry, unless it is a repeat.
             let plan = await ifSuccessful {
                 try await operations.repairs.planRetry(
                     of: request.path,
@@ -136,6 +136,7 @@ struct RunRoutes: RouteGroup {
     private func view(of run: RunRecord) async throws -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
         let unconfirmedEnd = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
+        // `.some(nil)` states that there is no doubt, whereas `nil` would mean "not reported".
         view.unconfirmedEnd = .some(unconfirmedEnd.map { RunView.Doubt($0, on: run.node) })
         return view
     }

@@ -19,7 +19,7 @@ struct StatsRoutes: RouteGroup {
             // Only the answer for one day has pages, and it takes neither `job` nor `days`.
             let isValid = query.day == nil ? !isPaged : !asksForDays
             guard isValid else { throw Problems.routes.statsQueryInvalid() }
-            try await master.store.addUpRuns()
+            try await master.store.addUpRuns()  // This brings the stored totals up to date.
             if request.call.filter.isLimited, query.job == nil {
                 return try await totalsOfApp(query, request.call)
             }

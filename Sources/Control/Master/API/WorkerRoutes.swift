@@ -29,6 +29,7 @@ struct WorkerRoutes: RouteGroup {
             let wanted = all.filter { request.query.app.isNil(or: $0.app) }
             let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
             var items = listed.items
+            // An app is shown as paused if any job has a pause that the app owns.
             let pauses =
                 items.isEmpty
                 ? [] : try await master.jobs(in: tenant, within: .all).compactMap(\.pause)
@@ -104,9 +105,7 @@ struct WorkerRoutes: RouteGroup {
         return merged
     }
 
-    /// The tenant's workers, and the XXL-JOB executors that have registered with it.
-    ///
-    /// Every live node is asked for its workers.
+    /// The tenant's workers, as all live nodes report them, and its registered XXL-JOB executors.
     private func workers(of tenant: String) async throws -> [WorkerView] {
         let replies = await master.client.fetchAll(
             master.members.filter { $0.role == .node && $0.isPresent },

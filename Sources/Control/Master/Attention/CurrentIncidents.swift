@@ -103,7 +103,7 @@ struct CurrentIncidents {
         of tenant: String?
     ) async throws -> [Entry] {
         let summary = try await master.editor.timerSummary()
-        // The hold has an entry of its own, which explains all that is late since.
+        // A hold has its own entry, so the time on hold does not count as lateness.
         let held = try await master.replica.hold()?.since.duration(to: master.clock.now) ?? .zero
         let incidents = try await TimerIncident.all(
             in: summary,
@@ -165,7 +165,7 @@ struct CurrentIncidents {
         let facts = master.facts
         let runs = try await facts.lastEnds(of: failing) + failures
         let ends = try await facts.ends(runs.filter { !known.contains($0.id.text) }, at: now)
-        // Only the notifier sees every run end, so only it can count consecutive replaced runs.
+        // Apply only successes and failures; counting replaced runs needs the notifier's feed.
         for end in ends.filter(\.decidesHealth) { alerts.handleEnd(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
         // A failed shard, or a run of another schedule, may not be its job's newest run.
@@ -302,9 +302,7 @@ extension Incident {
 }
 
 extension CurrentIncidents {
-    /// The most jobs listed individually that no node may run for the same reason.
-    ///
-    /// A larger group is summarized in one sentence.
+    /// If more jobs than this can run on no node for the same reason, one summary replaces them.
     private static let nameLimit = 10
     /// The most jobs that such a summary names.
     private static let summaryLimit = 100

@@ -39,7 +39,7 @@ struct IncidentDetails {
         for index in items.indices {
             guard let entry = items[index].incident.flatMap({ entries[$0] }) else { continue }
             let incident = entry.incident
-            // A problem that only a master sees may have no start time but that of this request.
+            // An incident that is not stored may be dated to this request; omit such a time.
             if incident.isStored || incident.since < began { items[index].since = incident.since }
             guard SystemClock.monotonic < deadline else { continue }
             try await addRun(of: incident, to: &items[index])

@@ -49,7 +49,7 @@ final class NodeWatch: Sendable {
     /// Records why no alerts are being sent, or `nil` if they are.
     func record(notifierStall: Reason?) { state.withLock { $0.notifierStall = notifierStall } }
 
-    /// Records one check of the members.
+    /// Records one check of the members; it is a miss if no live node has a responding runner.
     func record(_ members: [Member], at now: Instant) {
         let nodes = members.filter { $0.role == .node && $0.isPresent }
         state.withLock { state in

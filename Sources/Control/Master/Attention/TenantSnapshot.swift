@@ -41,6 +41,7 @@ struct TenantSnapshot {
         await findUnreadable()
         entries += await master.missingZones(in: tenant)
         entries += try await master.missingValues(in: tenant)
+        // The sharded jobs are not needed, only whether the index is complete.
         if await !master.upcoming.shardedJobs(of: tenant, at: master.clock.now).isComplete {
             entries.append(master.entry(ofOwn: Reasons.health.stillReading(), in: tenant))
         }
@@ -94,7 +95,6 @@ struct TenantSnapshot {
 }
 
 extension CurrentIncidents.Entry {
-    /// Creates the entry for a job whose work for `time` no node may run.
     fileprivate init(lackingNode time: Instant, _ waits: JobWaits) {
         let (name, nodes) = (waits.name.name, waits.placement.ineligibleSummary)
         let what = Reasons.health.jobUnschedulable(time, nodes)

@@ -53,6 +53,7 @@ struct BackupRoutes: RouteGroup {
         return (page, .objects(after: nil, since: marker.revision))
     }
 
+    /// A page and the next cursor; the order is objects, ledger, timers, skips, runs with logs.
     private func contents(
         at cursor: BackupCursor?,
         of backup: Backup

@@ -39,7 +39,7 @@ struct RestoreRoutes: RouteGroup {
             guard request.body.pageFormat == BackupRoutes.format,
                 let marker = request.body.identity.flatMap(BackupIdentity.init)
             else { throw Self.unreadable }
-            // A cluster without nodes is refused before anything is changed.
+            // This throws if no node is alive to take the logs, before anything is changed.
             _ = try LogRestore(master.logs)
             try await restore.begin(marker, release: request.body.release)
             master.log.info(

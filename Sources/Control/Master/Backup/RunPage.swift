@@ -40,7 +40,7 @@ struct RunPage {
         }
     }
 
-    /// Adds as many `candidates` as fit, and returns the next cursor; `nil` if there were none.
+    /// Adds as many `candidates` as fit; returns the next cursor, or `nil` if no run was added.
     mutating func fill(with candidates: [RunRecord]) async -> BackupCursor? {
         let openings = await candidates.concurrentResults { [origin] in
             await Self.open($0, rest: nil, origin)
@@ -52,7 +52,7 @@ struct RunPage {
             if case .failure(let problem) = opening, problem.kind == .notFound {
                 counts["logs_expired", default: 0] += 1
             } else if let rest = await read(opening, of: run.id) {
-                return .log(run.id, rest: rest)
+                return .log(run.id, rest: rest)  // The next page continues this log.
             }
         }
         return runs.last.map { .runs(before: $0.id) }

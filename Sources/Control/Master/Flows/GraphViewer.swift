@@ -80,6 +80,7 @@ struct GraphViewer {
     /// The number of downstream jobs that were skipped because `run` failed.
     func countNotRun(after run: RunRecord) async throws -> Int {
         let name = run.name.name
+        // A downstream job counts only if it would have run had every run succeeded.
         let dependents = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
         let jobs = graph.followers(of: name).filter(dependents.contains).filter(filter.admits)
             .compactMap {
@@ -137,9 +138,7 @@ struct GraphViewer {
         return items
     }
 
-    /// Adds the state of `step` to `item`.
-    ///
-    /// While `isChainActive`, a job without a `step` may still run, and is shown as waiting.
+    /// Adds `step` to `item`; while `isChainActive`, a job without step or run is shown as waiting.
     private func adding(
         _ step: FlowStep?,
         at scheduledTime: Instant,

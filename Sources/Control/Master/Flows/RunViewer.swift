@@ -68,7 +68,7 @@ struct RunViewer {
         view.traceID = run.trace.traceID
         view.startParameters = values.startParameters
         view.results.merge(values.results) { $1 }
-        // The log has a stale value for a dropped result, unless it only exceeded the total size.
+        // `view` has results from the log. Hide those dropped for any reason but the total size.
         view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
         view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
         guard !run.state.isOpen, !run.state.isSuccessful else { return }
@@ -100,7 +100,6 @@ extension RunKey {
 }
 
 extension RunView.Parts {
-    /// Summarizes the shards of `step`.
     init(_ step: FlowStep, failedRun: RunID?) {
         self.init()
         counts = GraphView.Parts(step.shards)

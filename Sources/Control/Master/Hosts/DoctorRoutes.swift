@@ -111,7 +111,7 @@ struct DoctorRoutes: RouteGroup {
         for token in try await JoinTokens(master.store).all()
         where !token.hasExpired(at: master.clock.now) {
             let isUsable = token.addresses.contains { address in
-                // Only a DNS name can follow the masters to other hosts.
+                // A DNS name that the certificate covers counts too, as it can follow the masters.
                 guard SocketAddress(address) == nil, let (host, _) = SocketAddress.split(address)
                 else { return running.contains(address) }
                 return running.contains(address) || certificate?.covers(host) == true
@@ -154,7 +154,7 @@ struct DoctorRoutes: RouteGroup {
         let members = await master.listedMembers().filter(\.isPresent)
         if results.isEmpty { results = [.ok(.store, "the store reports no problems")] }
         guard let budget = try await master.store.connectionBudget() else { return results }
-        // The other masters are assumed to have the same setting.
+        // Nodes count as log clients, and so do all masters if this one reads a shared log store.
         let mastersRead = master.settings.sharedLogStore != nil
         let clients = members.count { $0.role == .node || mastersRead }
         return results + [

@@ -123,6 +123,7 @@ enum FleetChecks {
             return .ok(.clock, "its clock agrees with the others")
         }
         let milliseconds = Int(offset.magnitude.milliseconds)
+        // The flags choose the words "behind" and "the others'" in the sentence.
         let detail = Reasons.health.clockSkewed(milliseconds, offset < .zero, true)
         let fix = "timedatectl set-ntp true"
         return offset.magnitude > MemberSnapshot.clockLimit

@@ -21,7 +21,7 @@ struct MemberRemover: Sendable {
     /// How long to wait for the other members at each step of the key rotation.
     private static let timeout = Duration.seconds(20)
     private static let interval = Duration.milliseconds(200)
-    /// The terms to wait for a live session, which leaves a margin for the node's clock.
+    /// How long to wait for a live session, in multiples of its term; 0.2 allows for clock drift.
     private static let termsToWait = 1.2
 
     let master: MasterContext
@@ -54,7 +54,7 @@ struct MemberRemover: Sendable {
             try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
         }
         await master.gossip.dismiss(name)
-        let key = ring.entries[ring.entries.count - 1].id
+        let key = ring.entries[ring.entries.count - 1].id  // The last entry is the new key.
         try await retire(ring.entries.dropLast().map(\.id), for: key)
         master.log.info("member.removed", ["name": name.text, "by": author, "key": "\(key)"])
         var view = RemovedMemberView()
@@ -104,7 +104,7 @@ struct MemberRemover: Sendable {
         guard !left.contains(where: \.isLive) else {
             throw Problems.hosts.memberStillActive(name, false)
         }
-        var busy: [SessionID] = []
+        var busy: [SessionID] = []  // The sessions whose open runs are taken over here.
         for session in left.filter({ $0.openRuns > 0 }).map(\.id) {
             let list = try await master.store.peerList(of: session)
             // Only a node with a peer list can continue its runs during an outage.

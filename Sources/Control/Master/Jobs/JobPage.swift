@@ -48,14 +48,14 @@ struct JobPage {
             if index > 0 { bytes += ",".utf8 }
             bytes += text
         }
-        bytes += frame[start.endIndex...] + [0x0A]
+        bytes += frame[start.endIndex...] + [0x0A]  // The body ends with a newline.
         return HTTPResponse(bytes, type: "application/json")
     }
 
     /// Lists jobs in name order, directly from this master's replica.
     private func browse(_ filter: JobFilter, _ limit: Int) async throws -> Found {
         var page = ListPage<ObjectRecord>(limit: limit)
-        var after = ListCursor.key(query.page, call, .job)
+        var after = ListCursor.key(query.page, call, .job)  // The last job that was examined.
         var scanned = 0
         reading: while scanned < Self.scanLimit {
             let records = try await master.replica.page(
@@ -124,6 +124,7 @@ struct JobPage {
         let now = master.clock.now
         let decided = try await master.store.cursors(of: jobs.items.map(\.uid))
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
+            // Only a full view is cached: all fields, no app limit, and no cursor in the future.
             let isCacheable =
                 paths.isEmpty && !call.filter.isLimited
                 && decided[record.uid]?.isAhead(of: now) != true
@@ -167,7 +168,7 @@ extension MasterContext {
 }
 
 extension Value {
-    /// A copy with only the fields that `paths` select.
+    /// A copy with only the fields that `paths` select; an empty path selects the whole value.
     fileprivate func keeping(_ paths: [ArraySlice<String>]) -> Value {
         guard let members = object, !paths.contains(where: \.isEmpty) else { return self }
         var kept: [String: Value] = [:]

@@ -187,6 +187,7 @@ extension MasterContext {
         var job = viewer.stored(record, at: clock.now).view
         do {
             job = try await viewer.view(record)
+            // A run may still be alive on a node that is lost or cut off.
             if job.status.last?.state.known == .lost
                 || gossip.members.contains(where: \.mayBeCutOff)
             {
@@ -195,6 +196,7 @@ extension MasterContext {
                     within: request.call.filter
                 )
             }
+            // An edit that ends the schedule may leave starts waiting; a new job has none.
             if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
                 job.status.codedWarnings += await waitingWarnings(of: record)
             }

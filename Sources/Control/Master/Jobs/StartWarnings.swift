@@ -27,7 +27,7 @@ extension MasterContext {
             let silent = gossip.members.filter(\.mayBeCutOff).map(\.name)
             return jobs.compactMap { uid -> Reason? in
                 let runs = recent.runs[uid, default: []].filter { filter.admits($0.name.name) }
-                // A lost run no longer counts once a scheduled run has followed it.
+                // Only a lost run that is no older than the last scheduled run counts.
                 let lost = runs.first { $0.mayBeAlive || $0.cause == .schedule }
                 let cutOff = runs.first {
                     $0.state.isOpen && !$0.outlivesNode && silent.contains($0.node)

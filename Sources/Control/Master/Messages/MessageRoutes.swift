@@ -62,7 +62,7 @@ struct MessageRoutes: RouteGroup {
     private func list(
         _ request: APIRequest<Nothing, MessagesQuery, Nothing>
     ) async throws -> MessageListing {
-        // Messages have their recipients' addresses, and belong to the tenant as its policies do.
+        // A token limited to one app sees no messages, which hold the tenant's recipient addresses.
         guard !request.call.filter.isLimited else { return Listing(all: []) }
         let query = request.query
         let id = query.run?.normalized
@@ -70,7 +70,7 @@ struct MessageRoutes: RouteGroup {
         if let id,
             let run = try await master.editor.tenancy.run(id, of: request.tenant)
         {
-            // An earlier attempt may have written its message, and clocks differ.
+            // Search from an hour before the run, to allow for earlier attempts and clock errors.
             start = min(run.key.scheduledTime, run.claimedAt) - .seconds(3_600)
         }
         return Listing(

@@ -10,9 +10,7 @@ internal import Vocabulary
 /// `GET /v1/agenda`, which lists the starts in a time range.
 struct AgendaRoutes: RouteGroup {
     private static let dayLimit = 31
-    /// The time limit for each step: refreshing the index, listing starts, and adding details.
-    ///
-    /// If a step exceeds it, the response is marked incomplete.
+    /// The time for each step (index, starts, details), after which the response is incomplete.
     private static let timeout = Duration.seconds(2)
 
     let master: MasterContext

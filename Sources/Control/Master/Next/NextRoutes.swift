@@ -34,7 +34,7 @@ struct NextRoutes: RouteGroup {
             }
             let open = items.filter { job, start in
                 guard let cursor = cursors?[job], cursor.isAhead(of: now) else { return true }
-                // A wrong clock has already decided the times up to the cursor.
+                // A wrong clock has moved the cursor ahead, so the times up to it will not run.
                 return cursor < start.scheduledTime
             }
             // A caller that is limited to an app is told only the number of that app's jobs.
@@ -50,7 +50,6 @@ struct NextRoutes: RouteGroup {
         }
     }
 
-    /// The filters and limits of a request.
     private struct Filter {
         let query: UpcomingQuery
         let text: Needle
@@ -104,6 +103,7 @@ struct NextRoutes: RouteGroup {
             } else if let dueJob = nextJob {
                 if let until = filter.query.until, dueJob.due > until { return (items, true) }
                 guard scanned < Self.scanLimit else { return (items, false) }
+                // The jobs of other apps do not count toward the limit.
                 if filter.app.admits(dueJob.name) { scanned += 1 }
                 nextJob = order.next()
                 guard let found = try await self.row(dueJob, filter, tenant: tenant) else {

@@ -46,7 +46,7 @@ struct RunDiffRoutes: RouteGroup {
         try await addValues(from: other, to: run, in: &view)
         view.hasAllLines = false
         guard let ours = await ours, let theirs = await theirs else { return view }
-        // A number in the last line of a failure, such as an HTTP status, may be the cause.
+        // Numbers are ignored, except in a failure's last line, where one may be an HTTP status.
         let last = ours.lines.lastIndex {
             $0.line.stream != .note && $0.line.text.contains { $0 > UInt8(ascii: " ") }
         }
@@ -69,6 +69,7 @@ struct RunDiffRoutes: RouteGroup {
         let candidates = (ourStart + indexes.map { ours.lines[$0] }).filter {
             $0.line.stream != .note
         }
+        // Their tail is needed only for `ourStart`, since our tail was compared with it above.
         let first = RunDifference.newLines(
             candidates.map(\.line.text),
             beside: (theirStart + (ourStart.isEmpty ? [] : theirs.lines)).map(\.line.text),

@@ -3,7 +3,6 @@
 internal import API
 internal import Vocabulary
 
-/// Compares the values and the logs of two runs.
 enum RunDifference {
     /// The least change of duration that is worth reporting.
     private static let notableMilliseconds: Int64 = 10_000
@@ -61,7 +60,7 @@ enum RunDifference {
         let zero = UInt8(ascii: "0")
         var normalized: [UInt8] = []
         func addNumber() {
-            // Merge separated digits, so that 9, 10.5 and 06:30:00 compare equal.
+            // Drop a separator between two numbers, so that 9, 10.5 and 06:30:00 all become `0`.
             if normalized.dropLast().last == zero,
                 normalized.last.map(".,:-/".utf8.contains) == true
             {

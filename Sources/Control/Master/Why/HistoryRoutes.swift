@@ -7,7 +7,6 @@ internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/history`: gathers what became of each scheduled time, for ``JobHistory``.
 struct HistoryRoutes: RouteGroup {
-    /// The most entries of a page.
     private static let pageLimit = 200
     /// The most reads of runs for one page; a page of times with many runs is short.
     private static let readLimit = 8
@@ -54,6 +53,7 @@ struct HistoryRoutes: RouteGroup {
             as: caller(request)
         )
 
+        // A first draft shows which times need further facts; with those, the page is rebuilt.
         var history = JobHistory(facts, from: start, limit: limit)
         for time in history.pausedTimes {
             // The pause is the first job's if `timeline` shows one, and otherwise this job's own.
@@ -77,7 +77,7 @@ struct HistoryRoutes: RouteGroup {
         let kept = facts.common.job.spec.keep.runs
         for (index, time) in times.enumerated() {
             guard index < Self.readLimit else {
-                return facts.markUnread(before: time + .milliseconds(1))
+                return facts.markUnread(before: time + .milliseconds(1))  // Includes `time`.
             }
             guard let count = try await why.newerRuns(job, than: time, kept), count < kept else {
                 return

@@ -77,7 +77,7 @@ struct WhyRoutes: RouteGroup {
         return VerdictView(facts, of: record.uid)
     }
 
-    /// The first scheduled time after `time` that a wrong clock has not decided ahead.
+    /// The first scheduled time after `time`, omitting those run or skipped under a fast clock.
     private func nextUndecided(
         after time: Instant,
         of job: Job,
@@ -137,7 +137,7 @@ struct WhyRoutes: RouteGroup {
             )
         }
         let question = WhyQuestion(requested, at: now, along: timeline, besides: others)
-        // If `given` was taken to mean a later start, check that against any skip that covers it.
+        // If `given` was resolved to a start delayed by jitter, a skip at `given` may disprove it.
         guard let given, !WhyQuestion.matchRange(of: given).contains(question.at) else {
             return question
         }
@@ -319,7 +319,7 @@ struct WhyRoutes: RouteGroup {
         return try await master.store.runs(filter)
     }
 
-    /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
+    /// The number of runs after `time`, up to `kept`; `nil` if `countLimit` ends the count sooner.
     func newerRuns(_ job: UID, than time: Instant, _ kept: Int) async throws -> Int? {
         var filter = RunFilter.matching(job: job, from: time + .milliseconds(1))
         filter.isForDisplay = true

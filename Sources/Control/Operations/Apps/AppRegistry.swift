@@ -86,6 +86,7 @@ package struct AppRegistry: OperationService {
             let token = String(decoding: bytes, as: UTF8.self)
             return Executor(app: entry.text("app"), address: address, seen: seen, token: token)
         }
+        // Addresses entered manually replace an app's list, but use a matching registration if any.
         let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
         if !manualGroups.isEmpty {
             try await editor.catchUp()
@@ -125,6 +126,7 @@ package struct AppRegistry: OperationService {
             guard !new.isEmpty else { return numbers }
             var taken = Set(numbers.values)
             for (app, number) in new {
+                // Take the first candidate that is still free; inserting it reserves it.
                 numbers[app] = ([number ?? 1] + (1...taken.count + 1)).first {
                     taken.insert($0).inserted
                 }

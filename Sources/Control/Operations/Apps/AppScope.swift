@@ -109,6 +109,7 @@ struct AppScope {
                 where old?.flow.after[name] == nil && !owns(name, others[name]) {
                     throw refusal(job, Problems.apps.mayNotFollow(name))
                 }
+                // An existing wait for a job outside the app must stay as it is.
                 for name in foreignJobs(before: old, among: others)
                 where old?.flow.after[name] != new.flow.after[name] {
                     throw refusal(job, Problems.apps.mayNotChangeWait(name))

@@ -51,6 +51,7 @@ extension AppService {
             guard changed != job else { continue }
             let edit = Editor.put(changed, over: record)
             let bytes = edit.body?.count ?? 0
+            // If the edit does not fit, commit the earlier ones and begin a new commit with it.
             if !budget.spend(bytes, replacing: record) {
                 _ = try await editor.change(edits, as: caller, .once)
                 edits = []

@@ -28,7 +28,7 @@ struct Declaration {
     /// For each job that has been renamed, the outdated name that the process still uses.
     var sentNames: [String: String] = [:]
 
-    /// The jobs that must not be paused as undeclared.
+    /// The jobs that must not be paused as undeclared; refused ones count under former names too.
     var names: Set<String> {
         Set(specs.keys).union(refused.keys.flatMap { [$0] + (formerNames[$0] ?? []) })
     }
@@ -85,7 +85,6 @@ extension Problem {
 }
 
 extension AppService {
-    /// The most former names of one job.
     static let formerNameLimit = 8
 
     /// Parses the job definitions in `items`, and validates each one separately.

@@ -87,7 +87,8 @@ extension DeclarationAttempt {
         // Earlier former names follow the rename, except `name` itself and those of dropped jobs.
         for (former, new) in state.newNames { next.newNames[former]?.name = renames[new.name] }
         next.newNames = next.newNames.filter { $0 != name && next.jobs[$1.name] != nil }
-        let listed = code.formerNames[name] ?? []  // Unlisted ones are kept up to a limit.
+        // Of the job's former names that the code no longer lists, keep only a limited number.
+        let listed = code.formerNames[name] ?? []
         let unlisted = next.newNames.filter { $1.name == name && !listed.contains($0) }.keys
             .sorted()
         for former in unlisted.dropFirst(AppService.formerNameLimit) { next.newNames[former] = nil }

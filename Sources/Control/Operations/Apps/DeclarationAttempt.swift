@@ -41,7 +41,8 @@ struct DeclarationAttempt {
         try await reviewFormerNames()
         try await usePresentNames()
         state.sets.adopt(Set(state.specs.keys), of: state.build, at: now)
-        // Each round returns, throws, or refuses at least one more job.
+        // A declaration is refused whole, superseded or applied. A round repeats only after `apply`
+        // has refused at least one more job.
         while true {
             if let problem = code.totalRefusal {
                 try await record(as: .refused, at: now)
@@ -117,6 +118,7 @@ struct DeclarationAttempt {
         do {
             try await commit(plan.edits, next, endsIncident: isChanged && !next.log.hasReports)
         } catch {
+            // For a named process, a lasting error refuses only the jobs that cause it.
             guard code.process != nil, !error.problem.isTransient,
                 try await refuseSome(of: plan.edits)
             else { throw error }
@@ -136,7 +138,6 @@ struct DeclarationAttempt {
         return plan.results(keeping: kept, against: code.specs)
     }
 
-    /// A plan without edits yet, for the stored entries `jobs`.
     func newPlan(for jobs: [String: Value]) async -> DeclarationPlan {
         await DeclarationPlan(
             app: code.app,

@@ -79,7 +79,7 @@ struct DeclarationLog: Equatable {
                 continue
             }
             for job in jobs where record.jobs[job] == .applied {
-                owners.updateValue(name, forKey: job)
+                owners.updateValue(name, forKey: job)  // Also stores a `nil` name.
             }
         }
         return owners
@@ -148,14 +148,14 @@ struct DeclarationLog: Equatable {
         var jobs = code.specs.mapValues { _ in state }
         for name in contested.keys { jobs[name] = .contested }
         for name in code.refused.keys { jobs[name] = .refused }
-        // A reason may differ each time, so update it only if the record changes anyway.
+        // A reason may differ each time, so update it only with new states or a renewed `seen`.
         if jobs != record.jobs || record.seen == now {
             let all = contested.merging(code.refused) { $1 }.sorted { $0.key < $1.key }
             let first = all.prefix(Self.reasonLimit).map { ($0.key, $0.value.shortReason) }
             record.reasons = Dictionary(uniqueKeysWithValues: first)
         }
         record.jobs = jobs
-        if record.contestedSince == .epoch { record.contestedSince = now }
+        if record.contestedSince == .epoch { record.contestedSince = now }  // `.epoch`: none.
         if contested.isEmpty { record.contestedSince = .epoch }
         let isLasting = record.contestedSince.duration(to: now) >= grace
         let conflict = isLasting ? contested.min { $0.key < $1.key }?.value : nil

@@ -64,7 +64,7 @@ struct DeclarationPlan {
                 } else if let spec {
                     try await planCreation(of: name, spec, isPaused: isAppPaused)
                 } else {
-                    jobs[name] = nil
+                    jobs[name] = nil  // The job is neither stored nor declared, so forget it.
                 }
             } catch {
                 if error.problem.isTransient { throw error }
@@ -104,6 +104,7 @@ struct DeclarationPlan {
         }
         var changed = job
         if let spec {
+            // Users may have linked the job to jobs of other apps; the merge keeps those links.
             let flow = job.spec.flow
             var others: [String: JobSpec] = [:]
             for other in flow.after.keys {

@@ -49,7 +49,8 @@ package struct ForeignJobService: OperationService {
                 let present = fields == nil ? nil : try await editor.current(key)
                 let old = try present.map(Editor.decode)
                 let former = old.flatMap { JobDocument.encodeSpec($0.spec).object }
-                // Omit the anchor (where intervals count from); the editor keeps it if needed.
+                // Keep the fields that are not replaced, except the anchor (where intervals count
+                // from), which the editor keeps if needed.
                 let anchor = ScheduleRules.name(of: \.bounds.anchor)
                 var merged = Value.object(
                     (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
@@ -108,6 +109,7 @@ package struct ForeignJobService: OperationService {
         let reference = Value.string("secret:" + name)
         var secrets = spec["secrets"]?.object ?? [:]
         guard spec.text(at: "http.credentials.password") == URLSecret.template else {
+            // The job uses no stored password now; delete the secret if the job referred to it.
             guard secrets.removeValue(forKey: URLSecret.variable) == reference else { return [] }
             spec = spec.with(["secrets": .object(secrets)])
             return try await removalOfPassword(of: job, as: caller)

@@ -72,6 +72,7 @@ package struct PingService: OperationService {
         }
     }
 
+    /// Stores `signal` if the state is still `former`; a new end or a silence also starts a run.
     private func record(
         _ signal: PingState.Signal,
         id: String = "",

@@ -81,7 +81,7 @@ package struct PingState: Equatable, Sendable {
         case .silence: break
         case .success, .failure, .exit:
             if case .exit(let code) = signal { inputs[PingTask.exitInput] = "\(code)" }
-            guard id.isEmpty || id == startID else { break }
+            guard id.isEmpty || id == startID else { break }  // Another id is not timed.
             let start = started.take() ?? measuredFrom
             measuredFrom = nil
             if let length = start?.duration(to: now), length < Self.longestWork {
@@ -132,7 +132,7 @@ extension PingTask {
         var last = max(time, job.resumedAt)
         let schedule = schedule.map { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
         func next(after last: Instant) -> Instant? {
-            schedule.map { $0?.next(after: last) } ?? last + period
+            schedule.map { $0?.next(after: last) } ?? last + period  // `period` if unscheduled.
         }
         // A pause that begins before the next ping is overdue restarts the wait at its end.
         for pause in job.plannedPauses.map(\.activated) where last < pause.end {
@@ -158,6 +158,7 @@ extension PingState: Document {
 }
 
 extension Job {
+    /// The end of the job's current or last pause; the start of time if no end is known.
     fileprivate var resumedAt: Instant {
         pause?.until ?? eras.last(where: \.isPaused)?.until ?? .startOfTime
     }

@@ -63,7 +63,7 @@ package struct Backup: OperationService {
         let objects = (named.filter { !keys.contains($0.key) } + records).map {
             SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
         }
-        if page.isEmpty { try await requireNoRename(since: start) }
+        if page.isEmpty { try await requireNoRename(since: start) }  // All objects were read.
         return (objects, page.last?.key)
     }
 
@@ -135,7 +135,7 @@ package struct Backup: OperationService {
         let ranges =
             try await store
             .skips(of: job.uid, from: from, through: Self.endOfTime, limit: Self.skipLimit)
-        let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil
+        let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil  // `nil`: no more.
         let next = SkipCursor(job: job.key, from: last?.advanced(by: .milliseconds(1)))
         return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
     }
@@ -154,7 +154,7 @@ package struct Backup: OperationService {
             if let record = try await editor.replica.object(uid: job) { waiting.append(record.key) }
         }
         waiting.sort()
-        // The new cluster finds the other kinds by itself.
+        // Incidents of other kinds need no entry: the new cluster detects them again.
         let failing = try await messageLog.incidents(in: nil)
             .filter {
                 $0.isListed && $0.healthySince == nil
@@ -209,8 +209,8 @@ package struct Backup: OperationService {
 
     /// The ledger ranges that a backup includes, each with the number of entries to read at once.
     ///
-    /// A store limits a read only by the number of entries. Messages, under `local/`, are never
-    /// backed up, and old job versions may have megabytes each.
+    /// They cover all keys but those under `local/`, such as messages. The last has the old job
+    /// versions, which may have megabytes each; a store limits a read only by its entry count.
     private static let ledgerRanges: [(after: String, before: String, count: Int)] = [
         ("", "local/", entryLimit),
         (LedgerRange(under: "local/").before, EditTrail.versionsPrefix, entryLimit),

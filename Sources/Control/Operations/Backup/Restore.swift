@@ -105,12 +105,12 @@ package struct Restore: OperationService {
             let policy = record.salvagedJob.map { ClaimPolicy($0) }
             edits.append(object.edit(from: backup, policy: policy))
         }
+        // `earlier` is a job that a previous call has restored; the missed times then end there.
         let earlier = objects.first {
             $0.record.key.kind == .job && !$0.record.isDeleted
                 && present[$0.record.key] == $0.record.uid
         }
         var until = clock.now
-        // If an earlier call committed this page, its jobs have missed times only up to then.
         if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do {
@@ -146,6 +146,7 @@ package struct Restore: OperationService {
         for saved in objects where saved.record.key.kind == .job && !saved.record.isDeleted {
             guard let job = saved.record.salvagedJob, !job.isPing else { continue }
             let schedule = try await editor.schedules.schedule(of: saved.record, job)
+            // The job has missed a time if its first one after the backup is already past.
             let next = job.next(after: max(saved.cursor, saved.record.updatedAt), by: schedule)
             if (next ?? .endOfTime) <= clock.now { missed.append(saved.record.key) }
         }

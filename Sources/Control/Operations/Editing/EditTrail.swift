@@ -93,6 +93,7 @@ package struct EditTrail {
             ]
             return (object["spec"] ?? object).with(others.compactMapValues(\.self))
         }
+        // This field changes whenever a user sets the encrypted values.
         let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
         return compare(fields(old), fields(new))
             + (isRewritten && new[EncryptedValues.timeField] != nil

@@ -7,7 +7,6 @@ package import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// An edit, with the record that it replaces.
     typealias Replacement = (edit: ObjectEdit, former: ObjectRecord?)
 
     /// Whether the edit is of a pool, or of a job with ``JobFlow`` settings such as `after`.
@@ -48,6 +47,7 @@ extension Editor {
             do {
                 return try await commit(linked, writes + LedgerWrite.renew(key, guardValue))
             } catch {
+                // If another graph edit has changed `guardValue`, retry; rethrow any other error.
                 guard error.problem.kind == .changed, try await ledger.value(key) != guardValue
                 else { throw error }
                 throw Problem.concurrentChange
@@ -55,7 +55,6 @@ extension Editor {
         }
     }
 
-    /// Refuses an edit that needs `feature` while a member lacks it.
     func requireSupport(for feature: ClusterFeature) throws {
         let outdated = fleet.lacking(feature)
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
@@ -79,7 +78,7 @@ extension Editor {
         let stored = try await neighbours(of: own, in: tenant)
         var members = stored.mapValues(\.member)
         for one in own {
-            members[one.edit.sourceKey.name] = nil
+            members[one.edit.sourceKey.name] = nil  // The edit may rename the job.
             members[one.edit.key.name] = one.job.map { (one.former?.uid ?? one.edit.uid, $0) }
         }
         let graph = try JobGraph(members)
@@ -126,7 +125,7 @@ extension Editor {
         let copies = grown.map { first in
             (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
         }
-        // Copies up to this size always pass. Larger ones must leave as much room for the rest.
+        // Copies up to `reserve` always pass; larger ones must fit a request with `reserve` spare.
         let reserve = Limits.chainParameterBytes
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
             try await !ledger.acceptsRequest(ofBytes: largest.bytes + reserve)

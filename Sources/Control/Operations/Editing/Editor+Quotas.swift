@@ -24,6 +24,7 @@ extension Editor {
         guard let first = edits.first(where: { $0.body != nil && $0.key.kind.quota != nil }) else {
             return []
         }
+        // Tokens are stored under `system`, so their own tenant is read from the body.
         let isToken = first.key.kind == .token
         let name =
             isToken ? JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? "" : first.key.tenant
@@ -54,7 +55,6 @@ extension Editor {
         try await catchUp(to: storeRevision())
     }
 
-    /// The current revision of the job list in the store.
     func storeRevision() async throws -> Revision {
         try await store.identify().head.revision
     }

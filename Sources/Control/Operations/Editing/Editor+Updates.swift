@@ -62,7 +62,7 @@ extension Editor {
     /// an exact version.
     ///
     /// - Returns: One result for each update, in order.
-    /// - Throws: The first refusal. That of an update is located under `#/items`.
+    /// - Throws: The first refusal; if it concerns one update, it points to `#/items/INDEX`.
     /// - Complexity: One read of the store for each update, besides its own, and one commit.
     package func update(
         all updates: [ObjectUpdate],

@@ -76,6 +76,7 @@ package struct Editor: Sendable {
     ) async throws -> ChangeBatch {
         let edits = steps.map(\.edit)
         guard case .change(let id) = intent else {
+            // This is a dry run. Like a commit, it reports the tenants that it would create.
             try await tenancy.announce(edits.growingTenants)
             _ = try await admit(edits)  // This throws if a quota would be exceeded.
             return try await plan(edits, author: caller.author)
@@ -142,10 +143,10 @@ package struct Editor: Sendable {
         let batch = try await repeatingUnknownOutcome {
             try await store.commit(edits, id: id, author: caller.author, posting: writes)
         }
-        // A failure here costs speed only: the nodes also read all changes from the store's log.
+        // If this fails, the replica gets the batch later, when it reads the store's log.
         let outcome = await ifSuccessful { try await replica.apply([batch]) }
         fleet.announce(batch)
-        // A new token must work at once, also if another member has committed just before.
+        // A token must work at once, so fetch any earlier commits that keep it from being applied.
         if case .gap = outcome, edits.contains(where: { $0.key.kind == .token }) {
             _ = await tailer.catchUp()
         }

@@ -45,7 +45,7 @@ struct FormerVersions {
             upper = lower
             step = min(2 * step, EditTrail.versionsAtOnce)
             guard entries.isEmpty else { continue }
-            // Masters of release 0.1.0 kept no versions, so a gap may be of any length.
+            // Skip a gap in one scan; it may be of any length, as release 0.1.0 kept no versions.
             upper = oldest  // Then raised to just above the next older version, if there is one.
             try await forEachEntry(before: lower) { upper = number(of: $0) + 1 }
         }

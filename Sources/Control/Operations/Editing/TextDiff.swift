@@ -78,6 +78,7 @@ struct TextDiff {
             }
             let change = Self.shortestChange(from: old, to: new)
             let (removed, added) = (old.prefix(change.removed), new.prefix(change.added))
+            // Slices keep their indices, so `index + 1` is the line's number in its own text.
             for (sign, part, others) in [("-", removed, added), ("+", added, removed)] {
                 for index in part.indices {
                     guard linesLeft > 0 else { return lines.append("\(path): and more") }
@@ -115,6 +116,6 @@ struct TextDiff {
                 return (removed, total - removed)
             }
         }
-        return (shownLines / 2, shownLines / 2)
+        return (shownLines / 2, shownLines / 2)  // No match is near, so both sides get half.
     }
 }

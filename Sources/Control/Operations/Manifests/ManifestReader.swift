@@ -115,6 +115,7 @@ struct ManifestReader {
         let target = ManifestTarget(key: key, spec: value, present: present, pointer: location)
         var found: ManifestStep
         do {
+            // An existing job or calendar keeps its name, even if that would be invalid now.
             if present == nil || ![.job, .calendar].contains(kind) {
                 try ObjectName.check(name, at: "\(pointer)/name")
             }
@@ -134,10 +135,10 @@ struct ManifestReader {
                 throw Problem.invalid(reason, at: "\(pointer)/version", as: .changed)
             }
         } catch {
-            try budget.add(bytes, replacing: present)
+            try budget.add(bytes, replacing: present)  // A refused manifest counts too.
             throw error
         }
-        // An unchanged record is read once and not retained, so a file that fitted once fits again.
+        // An unchanged object counts without its stored body, so a file that fitted fits again.
         try budget.add(bytes, replacing: found.edit == nil && !isRepeated ? nil : present)
         return found
     }
@@ -189,7 +190,7 @@ struct ManifestReader {
         }
         previewsLeft -= 1
         guard previewsLeft >= 0 || schedule.hasNotes(at: moment) else { return nil }
-        // This read is left out for the many jobs of a large manifest.
+        // `firstOpenTime` reads the store, so only the first 20 previews use it.
         let start = previewsLeft >= 0 ? try await editor.firstOpenTime(of: uid, job) : moment
         return ScheduleView(schedule, of: job, at: moment, startingAfter: start)
     }
@@ -221,7 +222,7 @@ struct ManifestReader {
             case .secret: SpecWithEncryptedValues(secret: checked, of: target, vault, at: moment)
             case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
-        // A caller that may not edit the object must not confirm a guessed value by "unchanged".
+        // For an app's token, a plain secret is always a change, or it could test guessed values.
         let countsAsChanged = split.isChanged || (split.hasPlainValue && caller.app != nil)
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
         if old == split.spec, !countsAsChanged {

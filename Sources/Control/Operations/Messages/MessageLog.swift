@@ -33,7 +33,7 @@ package struct MessageLog: Sendable {
         keep: Duration,
         auditing audit: [LedgerWrite] = []
     ) async throws {
-        let receipt = try await admit(messages)
+        let receipt = try await admit(messages)  // A key that keeps a retry from counting twice.
         let hasLarge = messages.contains {
             JSON.bytes($0.document.value).count > Self.largeDocumentBytes
         }

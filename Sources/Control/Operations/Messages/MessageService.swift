@@ -20,7 +20,7 @@ package struct MessageService: OperationService {
 
     /// Updates the local replica, and returns the tenant's channels, templates and policies.
     package func messageRules(_ caller: Caller) async throws -> MessageRules {
-        // They have the addresses of everybody in the tenant.
+        // The rules contain the addresses of everybody in the tenant, not only those of one app.
         try caller.requireWholeTenant()
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
@@ -104,7 +104,6 @@ package struct MessageService: OperationService {
         )
     }
 
-    /// Renders the template `name` for a run.
     package func preview(
         _ name: String,
         of id: RunID,
@@ -216,6 +215,7 @@ package struct MessageService: OperationService {
             runs += page
             filter.before = page.last?.id
         } while filter.before != nil && runs.count < Self.simulatedRunLimit
+        // Specs are needed for jobs with an unsuccessful run, or for all if run notices are sent.
         let wantsEnds = rules.wantsRunNotices(of: caller.tenant)
         for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)

@@ -64,7 +64,6 @@ package struct NotifierRecord: Sendable {
         self.init(lenient: JSON.parseIfValid(bytes ?? []) ?? .null)
     }
 
-    /// Encodes the record for storing; `nonce` makes each commit unique.
     package func bytes(nonce: String) -> [UInt8] {
         JSON.bytes(modified(self) { $0.nonce = nonce }.encoded)
     }
@@ -238,7 +237,7 @@ extension MessageService {
     ) async throws -> [NotifierIncident] {
         let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
         let record = NotifierRecord(try await ledger.bytes(MessageKeys.notifier))
-        // Nodes of 0.2.0 have a notifier only where there is a channel.
+        // Without a channel, only a notifier after 0.2.0 runs, and it has set `lastActive`.
         let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()
         guard let needed, channels.first != nil || record.lastActive != nil else { return [] }
         return record.incidents(since: needed, at: clock.now)

@@ -93,6 +93,7 @@ package struct RejectionService: OperationService {
                 guard batch.counts.at >= (code?["at"]?.instant ?? .epoch) else { continue }
                 writes.append(.expect(codeKey, bytes[codeKey]))
             }
+            // Drop a new subject if its tenant has the most subjects that are tracked.
             if stored[key] == nil, let limit = batch.counts.source.subjectLimit {
                 if counts[group] == nil {
                     counts[group] = try await ledger.values(under: group).count

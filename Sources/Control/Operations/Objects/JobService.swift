@@ -122,7 +122,7 @@ package struct JobService: OperationService {
             let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
             // An edit of a certain version needs the job to exist; this throws otherwise.
             if case .version = expecting { _ = try await editor.record(key) }
-            var pause = former?.pause.map(Pause.init(lenient:))
+            var pause = former?.pause.map(Pause.init(lenient:))  // Only for a job built as new.
             pause?.since = moment
             let isPauseOver = (pause?.until ?? .endOfTime) <= moment
             // If the job must be absent but exists, it is built as new, and the store decides.

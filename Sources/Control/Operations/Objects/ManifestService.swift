@@ -13,7 +13,6 @@ package struct AppliedManifests: Equatable, Sendable {
     package let steps: [ManifestStep]
 }
 
-/// Applies and deletes sets of manifests.
 package struct ManifestService: OperationService {
     package let editor: Editor
 
@@ -144,6 +143,7 @@ package struct ManifestService: OperationService {
     ) async throws -> [ManifestStep] {
         guard !kinds.isEmpty else { return [] }
         let names = Dictionary(grouping: kept, by: \.subject).mapValues {
+            // A renamed object is still stored under its former name, which must not be pruned.
             Set($0.map { $0.edit?.formerKey?.name ?? $0.name })
         }
         if let refusal = Problem.problems(toPrune: kinds, beside: Set(names.keys), marking).last {

@@ -157,7 +157,7 @@ package struct PauseService: OperationService {
         try caller.require(.resumeJob)
         return editingPause(of: caller.job(name), expectation) { job, moment in
             let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
-            // `rest` also lacks the pauses that have begun, so compare it with the future ones.
+            // Nothing was cancelled if `rest`, which omits begun pauses, has all the future ones.
             let futureCount = job.plannedPauses.count { $0.since > moment }
             return rest.plannedPauses.count == futureCount ? nil : rest
         }
@@ -176,7 +176,7 @@ package struct PauseService: OperationService {
         let starts = [.startOfTime] + periods.map(\.through)
         let spans = zip(starts, periods).map { (start: $0, period: $1) }
         let paused = spans.last { $0.period.isPaused && $0.start < now }
-        // One pause may span several periods.
+        // One pause may span several periods, so it began when the last unpaused one ended.
         let beforePause = spans.last { !$0.period.isPaused && $0.start < (paused?.start ?? now) }
         let since = beforePause?.period.through
         return try await stoppedTimes(of: record, in: (since ?? .startOfTime)..<Instant.endOfTime)

@@ -40,6 +40,7 @@ package struct ReopeningService: OperationService {
             guard let cursor = try await store.cursors(of: [record.uid])[record.uid],
                 job.decided(by: cursor, aheadOf: now) != nil
             else { return record }
+            // The cursor is moved back if it is ahead, and so are the dates of the job's edits.
             let plan = cursor > now ? try await plan(record, job, from: cursor, at: now) : nil
             var reopened = job.withoutEdits(after: now)
             reopened.decidedAhead += plan?.decided ?? []
@@ -89,7 +90,7 @@ package struct ReopeningService: OperationService {
             marked += runs.filter(\.values.isMarkedOutcome).map(\.key.scheduledTime)
             page.before = last.id
         }
-        // A manual start has a time of its own, which is none of the schedule's.
+        // A manual or webhook start has a time of its own, so it uses up no scheduled time.
         let manual = keys.filter { key, cause in cause.hasOwnTime && key.attempt == 1 }
             .map(\.0.scheduledTime)
         let times = Set(keys.map(\.0.scheduledTime)).subtracting(manual).union(marked)
@@ -107,6 +108,7 @@ package struct ReopeningService: OperationService {
                 try CalendarDocument.decode(record).lastChange.isAhead(of: now)
             else { continue }
             try editor.requireSupport(for: .reopenedTimes)
+            // An era is a former definition. Those that end in the future become one that ends now.
             let former = body.eras.first { $0.until > now }?.calendar ?? body.spec.calendar
             body.eras = body.eras.filter { $0.until < now }.suffix(CalendarBody.eraLimit - 1)
             body.eras.append(DatedCalendar.Era(calendar: former, until: now))
@@ -166,7 +168,7 @@ extension PendingStart {
             guard spec.task.kind != .http, spec.task.kind != .worker else { return false }
             delay += spec.retries.backoffLimit
         }
-        // An edit may have shortened the delay since the start was queued.
+        // A day is added, since an edit may have shortened the delay after the start was queued.
         if !key.scheduledTime.isAhead(of: now), !cause.isBackfill { delay += .seconds(86_400) }
         return notBefore.isAhead(of: now + delay)
     }

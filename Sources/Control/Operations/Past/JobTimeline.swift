@@ -11,7 +11,6 @@ package struct JobTimeline: Sendable {
         package let through: Instant
         /// The effective schedule, or `nil` if the job was manual-only or a calendar was missing.
         package let schedule: Schedule?
-        /// The schedule without calendars applied.
         package let withoutCalendars: Schedule?
         /// The calendars during the span, by name, or `nil` if one was missing.
         package let calendars: [(name: String, calendar: DayCalendar)]?
@@ -59,6 +58,7 @@ package struct JobTimeline: Sendable {
                     .following(jitterChanges, seed: uid.text, in: zones)
             }
             for piece in pieces {
+                // Each calendar's content during this piece, or `nil` if one is missing.
                 let states = piece.versions.map { zip(known, $0).map { $0[$1] } }
                 let withoutCalendars = compile(nil)
                 spans.append(
@@ -157,6 +157,7 @@ package struct JobTimeline: Sendable {
         scheduledBy limit: Instant,
         startingBy end: Instant = .endOfTime
     ) -> WithdrawnStart? {
+        // Look for a start that falls after the end of its span, and that no later span has.
         for span in spans.dropLast().reversed() {
             guard let schedule = span.schedule,
                 let start = schedule.newest(through: end, scheduledBy: min(limit, span.through)),
@@ -182,7 +183,7 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// Whether `time` was passed over before it had the delay that leads to `start`.
+    /// Whether `time` was skipped or paused before an edit of the jitter moved it to `start`.
     ///
     /// `skip` is the recorded skip that covers `time`, if there is one.
     package func wasPassedOver(

@@ -58,6 +58,7 @@ extension Accounts {
         var provided = provided
         var refusals: [(tenant: String, problem: Problem)] = []
         var secret: LoginSecret?
+        // Whenever a tenant refuses the user, drop the role in that tenant and try again.
         while true {
             do {
                 secret = try await signIn(source, withAllRolesOf: provided, browser: browser)

@@ -22,6 +22,7 @@ extension Accounts {
     ) async throws -> LoginSecret {
         let hash = try await check(password, of: source)
         return try await openSession(.user(source.name), source, browser) { state in
+            // The password may have been changed since the check.
             guard state.login.password == hash else { throw Self.wrongPassword }
             return state.login.passwordIssuer
         }
@@ -73,7 +74,7 @@ extension Accounts {
         }
     }
 
-    /// Opens a session for a token that the caller has checked.
+    /// Opens a session for a token that the caller has checked; its issuer is the cluster.
     package func signIn(
         _ source: AuditSource,
         token digest: String,

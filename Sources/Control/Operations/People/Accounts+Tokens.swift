@@ -117,7 +117,7 @@ extension Accounts {
             let lifetime =
                 state.user?.subject == nil ? Self.tokenLifetime : Self.providerSessionLifetime
             var token = parent.derived(login.tokenID, from: now(), until: now() + lifetime)
-            (token.browser, token.address) = (login.name, login.address)
+            (token.browser, token.address) = (login.name, login.address)  // `browser` is its name.
             try state.login.add(token: token)
         }
     }

@@ -76,8 +76,8 @@ package struct Accounts: Sendable {
             let old = state.user
             let result = try change(&state)
             let user = state.user ?? old
-            let blank = User(["name": .of(user?.name)])
-            // The entry reveals the former roles, so they too must all be in that tenant.
+            let blank = User(["name": .of(user?.name)])  // It stands for no user in the diff.
+            // The entry reveals former roles, so it goes to a tenant only if they were all there.
             let hadNoRole = old?.hasRole != true
             let staysInTenant = hadNoRole || old?.onlyTenant == user?.onlyTenant
             let onlyTenant = staysInTenant ? user?.onlyTenant : nil
@@ -90,6 +90,7 @@ package struct Accounts: Sendable {
                 diff: SpecDiff.lines(from: (old ?? blank).value, to: (state.user ?? blank).value)
                     + state.revoked.map { "\($0): ended" }
             )
+            // The tenants in which the user gains a first role must admit the user in this commit.
             let joined = Set((state.user?.roles ?? [:]).keys.filter { old?.roles[$0] == nil })
             let quotaWrites = try await admitUser(to: joined)
             let more = more + quotaWrites + (try await tenancy.admit(to: joined))

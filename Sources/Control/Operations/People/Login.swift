@@ -87,8 +87,7 @@ package struct Login: Sendable {
     /// The maximum number of sessions per account, beyond which the oldest ends, and of tokens.
     static let sessionLimit = 20
 
-    /// The password's hash.
-    var password: String?
+    var password: String?  // The password's hash.
     /// Who issued the link by which the password was set.
     var passwordIssuer = Issuer.unknown
     var link: Credential?
@@ -109,13 +108,12 @@ package struct Login: Sendable {
         sessions.map { $0.view(asToken: false) } + tokens.map { $0.view(asToken: true) }
     }
 
-    /// The session or personal token `id`.
     func credential(_ id: String?) -> Credential? { (sessions + tokens).first { $0.id == id } }
 
     /// Ends the sessions and personal tokens for which `isEnded` is true, and their children.
     mutating func end(where isEnded: (Credential) -> Bool = { _ in true }) {
         sessions.removeAll(where: isEnded)
-        // A token is stored after its parent.
+        // Keep a token only if it has no parent, or its parent, which precedes it, was kept.
         tokens = tokens.reduce(into: []) { kept, token in
             let hasParent = token.parent.map(kept.map(\.id).contains) ?? true
             if hasParent, !isEnded(token) { kept.append(token) }

@@ -26,7 +26,7 @@ package struct RenameService: OperationService {
             try ObjectName.check(newName)
             let key = caller.job(newName)
             let other = try await editor.current(key)
-            // The response to an earlier request may have been lost.
+            // The tombstone may show that this rename is done already, and its response was lost.
             if let other, caller.app == nil,
                 try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
                     == true
@@ -119,8 +119,7 @@ package struct RenameService: OperationService {
         return added
     }
 
-    /// Throws if an app's code or another scheduler's client defines `job`, and would undo the
-    /// edit.
+    /// Throws if an app's code or another scheduler's client defines `job` and would undo the edit.
     private func requireNoOtherSource(of job: ObjectRecord, than caller: Caller) async throws {
         let name = job.key.name
         // After a rename by code, declarations with the old name still reach the job.
@@ -142,7 +141,6 @@ package struct RenameService: OperationService {
         )
     }
 
-    /// The policies in the replica, by name.
     func policies(in tenant: String) async throws -> [String: ObjectRecord] {
         var policies: [String: ObjectRecord] = [:]
         try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0 }

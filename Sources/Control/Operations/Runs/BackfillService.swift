@@ -4,7 +4,6 @@ internal import Gossip
 package import LockLease
 package import Vocabulary
 
-/// The result of a backfill request.
 package struct Backfill: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let scheduledTime: Instant
@@ -69,7 +68,7 @@ package struct BackfillService: OperationService {
         let timeline = try await timeline(of: record, job)
         let (times, next) = try options.scheduledTimes(of: record.key.name, along: timeline)
         var plan = Plan(job: (record, job), timeline: timeline, times: times, options: options)
-        // A node of an earlier release would start the next scheduled time anyway.
+        // The backfill is parallel in any case while a node cannot run chains serially.
         plan.options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
         try await runs.requireQueueCapacity(of: record, for: times.count) {
@@ -106,7 +105,7 @@ package struct BackfillService: OperationService {
         guard plan.options.from <= record.createdAt,
             let editedAt = (edits.map(\.until) + [job.uncertainThrough].compactMap(\.self)).max()
         else { return false }
-        // The same day's time may have moved out of the requested period.
+        // Add a day at each end, since the edit may have moved a day's time out of the period.
         let (day, end) = (Duration.seconds(86_400), min(plan.options.to, record.createdAt))
         let period = (plan.options.from - day)...(end + day)
         return try await backfilledRanges(of: record).contains {

@@ -149,6 +149,7 @@ package struct RepairService: OperationService {
         let name = run.name.name
         let time = run.key.scheduledTime
         guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
+        // Without `isAgain`, a success is repeated only if it triggered nothing downstream.
         var scope: FlowOrder.Rerun.Scope = run.state.isSuccessful ? .withoutDownstream : .failure
         if isAgain { scope = .always }
         let order = FlowOrder.Rerun(record.uid, time, scope, by: caller.name)
@@ -166,6 +167,7 @@ package struct RepairService: OperationService {
             try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: time, caller)
         }
         var plan = try await runs.submit(.dryRun(.rerun(order)), of: name, run: run.id)
+        // A later time in a serial chain is no obstacle to a first job without shards.
         if job.spec.isFollower || plan.shards != nil,
             let later = try await runs.overtakingTime(of: name, at: time, caller)
         {

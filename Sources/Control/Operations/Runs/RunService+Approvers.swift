@@ -61,7 +61,7 @@ extension RunService {
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
         for name in [first] + graph.followersInChain(of: first) {
-            // Only jobs that start at once matter; for a job without a step, the plan decides.
+            // Only jobs that start at once matter; for one with no stored state, `plan` decides.
             guard let spec = graph.members[name]?.job.spec,
                 steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
             else { continue }
@@ -111,7 +111,7 @@ extension RunService {
 
     private func hasSucceeded(_ job: UID, at time: Instant?) async throws -> Bool {
         guard let time else { return false }
-        let key = RunKey(job: job, scheduledTime: time, attempt: 1)
+        let key = RunKey(job: job, scheduledTime: time, attempt: 1)  // Steps ignore the attempt.
         let step = try await store.steps(of: [key])[0]
         return step?.phase == .ended && step?.state == .succeeded
     }

@@ -80,13 +80,14 @@ package struct RunService: OperationService {
                 job.spec.isFollower
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
-            // Each job stores the parameters, and one commit may write them for every job.
+            // The size is limited, since one commit may store the parameters for every job.
             guard seen.count * parameters.byteCount <= Limits.chainParameterBytes else {
                 let reason = Problems.starts.parametersTooLargeForChain(Limits.chainParameterBytes)
                 throw Problem.invalid(reason, at: "#/parameters")
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
+                // The caller needs access to each job that declares one of the parameters.
                 let isOwn = caller.role == .worker && job.spec.task.app == caller.app
                 guard isOwn || caller.filter.admits(name) else {
                     throw Problems.apps.chainOutsideApp()
@@ -167,7 +168,7 @@ package struct RunService: OperationService {
         return cancelled
     }
 
-    /// Cancels the `pendingStarts` that are still unclaimed.
+    /// Cancels the `pendingStarts` that are still unclaimed, and returns those.
     private func cancel(
         _ pendingStarts: [PendingStart],
         _ caller: Caller

@@ -79,7 +79,6 @@ package struct Tenancy: Sendable {
         return try await hasUsers(name)
     }
 
-    /// Throws if the caller's tenant does not exist.
     func requireTenant(of caller: Caller) async throws {
         // Any other caller has a token or role in the tenant, which implies that it exists.
         guard caller.clusterRole != nil else { return }
@@ -111,7 +110,7 @@ package struct Tenancy: Sendable {
         limit: Int = .max
     ) async throws -> [ObjectRecord] {
         guard kind.owner != .cluster else { return [] }
-        let namespace = kind.owner == .namedInBody ? "system" : name
+        let namespace = kind.owner == .namedInBody ? "system" : name  // Where tokens are kept.
         return try await store.objects(of: kind, in: namespace, limit: limit) {
             !$0.isDeleted && ObjectKind.tenant(of: $0.key, body: $0.body) == name
         }

@@ -135,7 +135,7 @@ struct TenantSweep {
             let found = try await ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }
             var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]
-            // A notifier whose record has changed commits nothing more, and reads the store afresh.
+            // The random `turn` changes the record, so the notifier stops committing and reloads.
             if Self.notifiersKinds.contains(kind), let record = found[MessageKeys.notifier] {
                 let next = NotifierRecord.forgetting(tenant, in: record)
                     .with(["turn": .string(RequestID.random.text)])

@@ -85,7 +85,7 @@ package struct UserService: OperationService {
         tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
     ) async throws -> ChangedUser {
-        // Lists the tokens that `user` could no longer create, and revokes them if asked to.
+        // Lists the tokens that `user` made but could no longer make, and revokes them if asked to.
         func tokens(beyond user: User) async throws -> [ObjectRecord] {
             try await tokenService.tokens(createdBy: name, tokenPolicy, as: caller) {
                 user.unlimitedRole(in: $0.tenant) != Permission.manageTokens.role
@@ -115,6 +115,7 @@ package struct UserService: OperationService {
         }
         let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
         if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
+        // A user with a `subject` is managed by the single sign-on provider.
         if user.subject != nil, changed != user { throw Problems.people.userOfProvider(user.name) }
         return changed
     }
@@ -128,6 +129,7 @@ package struct UserService: OperationService {
         return try await change(name, "user.update", isRoleOnly: onlyRole, caller) { user, state in
             let changed = try applying(patch, to: user, caller)
             state.user = changed
+            // Setting `state.user` may revoke the last way to sign in, which a new link replaces.
             let isLockedOut =
                 state.revoked.contains { ["password", "link"].contains($0) } && state.login.isLocked
             var code: LoginSecret?
@@ -144,7 +146,6 @@ package struct UserService: OperationService {
         }
     }
 
-    /// Updates the caller's own profile.
     package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws {
         try await accounts.change(.user(caller.name), "user.update", by: caller.source) { state in
             guard let user = state.user else { throw Problem.noUser(caller.name) }
@@ -202,7 +203,7 @@ package struct UserService: OperationService {
         _ edit: (User, inout Accounts.State) throws -> Answer
     ) async throws -> Answer {
         try caller.require(.manageUsers)
-        let log = isRoleOnly ? caller.tenant : nil
+        let log = isRoleOnly ? caller.tenant : nil  // The tenant whose audit log is written.
         return try await accounts.change(.user(name), action, by: caller.source, in: log) { state in
             let user = try caller.visible(state.user, name)
             if !isRoleOnly { try caller.requireCanManage(user) }

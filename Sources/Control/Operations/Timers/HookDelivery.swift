@@ -208,7 +208,7 @@ package struct HookDelivery: Sendable {
     /// The timer key that deduplicates redeliveries; `nil` if the request lacks the hook's key.
     private func key(by hook: HookSpec, _ document: Value, hasOldMembers: Bool) -> TimerKey? {
         if let part = hook.keyPart { return TimerKey(shortening: text(of: part, document)) }
-        // Members must agree on the key, or a redelivery to another member would run again.
+        // Old members know only `bodyKey`; another key would let a redelivery to them run again.
         if hook.scheme == .token, !hasOldMembers || hook.duplicates != nil {
             if let key = TimerKey(shortening: headers[Self.idempotencyHeader]) { return key }
             if body.isEmpty || hook.duplicates == .keep { return fallbackKey }
@@ -231,7 +231,6 @@ package struct HookDelivery: Sendable {
         }
     }
 
-    /// The value of the header or the JSON field that `part` selects.
     private func text(of part: HookSelector, _ document: Value) -> String? {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }

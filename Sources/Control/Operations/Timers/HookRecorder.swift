@@ -67,7 +67,7 @@ package actor HookRecorder {
         try await Array(queues.keys).attemptEach { try await flush($0) }
     }
 
-    /// Saves the job's queued entries after any write in progress, and waits up to `timeout`.
+    /// Saves the job's queue in one write shared by all waiting callers; waits up to `timeout`.
     private func flush(_ job: UID) async throws {
         let failure = await RejectionService.failure(within: Self.timeout) { [self] in
             try await writes.submit((), taking: CommitShare(0), for: job) { callers in
@@ -109,7 +109,7 @@ package actor HookRecorder {
             attempts += 1
             let bytes = try await editor.store.ledger(keys: [key] + lists.map(\.key))
             let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
-            guard var counts = batch.marking(stored[key]) else { return attempts }
+            guard var counts = batch.marking(stored[key]) else { return attempts }  // A repeat.
             for (result, count) in added.counts.adding(stored: stored[key] ?? .null) {
                 counts[result.rawValue] = .of(count)
             }

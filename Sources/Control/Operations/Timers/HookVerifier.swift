@@ -45,13 +45,12 @@ struct HookVerifier: Sendable {
         case .token: keys = []
         }
         codes = keys.prefix(keyLimit).map(IncrementalHMAC.init(key:))
-        read(Array(prefix.utf8))
+        read(Array(prefix.utf8))  // The signature covers this prefix, followed by the body.
     }
 
     /// Whether the result depends on the body.
     var readsBody: Bool { hook.scheme != .token }
 
-    /// Adds the next piece of the body.
     mutating func read(_ bytes: [UInt8]) {
         for index in codes.indices { codes[index].append(bytes) }
     }
@@ -74,6 +73,7 @@ struct HookVerifier: Sendable {
 
     /// Whether the headers leave it possible that the request is authentic.
     func canSucceed(at now: Instant) -> Bool {
+        // An HMAC-SHA256 has 32 bytes, which are 64 hexadecimal digits.
         func hasHexadecimalCode(after prefix: String) -> Bool {
             offered.contains { one in
                 let digits = one.dropFirst(prefix.count)

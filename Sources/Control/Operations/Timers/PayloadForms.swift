@@ -111,7 +111,7 @@ package struct PayloadForms: OperationService {
     /// Returns `compact` if the store has jobs, and only nodes before 0.4.0 have run on it.
     private func inferredDefault() async throws -> PayloadForm {
         let profiles = LedgerRange(under: LedgerKind.nodeProfile.prefix)
-        // The first node of every release becomes the notifier.
+        // Nodes write a profile since 0.4.0. A notifier record shows that some node has run.
         guard try await ledger.entries(in: profiles, limit: 1).isEmpty,
             try await ledger.bytes(MessageKeys.notifier) != nil
         else { return .exact }

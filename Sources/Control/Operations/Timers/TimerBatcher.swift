@@ -102,7 +102,7 @@ final class TimerBatcher: OperationService {
         ).get()
     }
 
-    /// Under a quota, each commit must know how many timers the one before has added.
+    /// How many commits may be in flight; under a quota one, as each must know what the last added.
     private func commitLimit(of tenant: String) -> Int {
         let known = capacities.withLock { $0[tenant] }
         let hasNoQuota = known.map { $0.count == nil && SystemClock.monotonic < $0.until } == true

@@ -69,7 +69,8 @@ extension TimerRequest {
         setting.data.group = try group.map { name in try spec.group(named: name) }
         let inputs = try spec.inputs(ofParameters: parameters)
         setting.data.parameters = inputs.under(InputName.parameterPrefix)
-        // Release 0.3.0 did not count blanks and escapes, and its Python library sends both.
+        // Also compact a payload that is too large as sent: release 0.3.0 did not count blanks
+        // and escapes, and its Python library sends both.
         if context.payloadForm == .compact || setting.data.byteCount > TimerData.byteLimit {
             let sent = setting.data.payload
             let compact = JSON.parseIfValid(Array(sent.utf8)).map { JSON.bytes($0) }
@@ -96,12 +97,12 @@ extension TimerItem {
         requestToken: UInt64,
         isKeyed: Bool
     ) throws -> TimerChange {
-        // A repeated request has the same token, and so gets the same key.
+        // The default key of a new timer comes from the token, so a repeated request gets the same.
         let chosen = operation.known == .set ? String(requestToken, radix: 36) : ""
         let key = try TimerKey(given: key ?? chosen)
         var unused = request  // Each operation clears the fields that it uses; none may remain.
         var change: TimerChange
-        // Different operations need different tokens, even with the same idempotency key and body.
+        // The byte swaps and additions give each operation a different token for the same request.
         switch operation.known ?? .set {
         case .set:
             let setting = try request.setting(in: context, requestToken: requestToken)

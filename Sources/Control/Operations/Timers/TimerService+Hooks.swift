@@ -35,7 +35,6 @@ extension TimerService {
             Problems.timers.hookBodyNotKept(TimerData.hookByteLimit)
         }
 
-        /// Adds the next piece of the body.
         package mutating func read(_ bytes: [UInt8]) {
             verifier?.read(bytes)
             byteCount += bytes.count
@@ -150,6 +149,7 @@ extension TimerService {
         } catch { throw secrets[0] == nil ? Problems.timers.hookSecretMissing() : error }
     }
 
+    /// The hook's current secret, then its previous one, if any; `nil` for one that is not stored.
     private func secrets(of hook: HookSpec, in tenant: String) async throws -> [String?] {
         var secrets: [String?] = []
         for name in hook.secretNames { secrets.append(try await editor.secret(name, of: tenant)) }

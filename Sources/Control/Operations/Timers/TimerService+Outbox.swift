@@ -100,6 +100,7 @@ extension TimerService {
         var results: [Int: OutboxRow.Result] = [:]
         for index in indices where rows[index][.operation] != OutboxRow.Operation.cancel.rawValue {
             let row = rows[index]
+            // A row that was never sent, or first sent after `limit`, is not old.
             guard let sent = row[.sent], Instant(iso8601: sent).map({ $0 <= limit }) != false
             else { continue }
             let timer = try await store.timer(TimerID(row.key, of: job.uid))

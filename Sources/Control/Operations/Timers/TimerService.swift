@@ -162,7 +162,7 @@ package struct TimerService: OperationService {
                 continue
             }
             guard !wanted.isEmpty else { return responses }
-            let unwritten = responses.isEmpty ? writes : []
+            let unwritten = responses.isEmpty ? writes : []  // The writes are posted only once.
             let made = try await timerBatcher.send(wanted, of: record, posting: unwritten)
             responses += made
             if made.count == wanted.count { return responses }
@@ -195,7 +195,7 @@ package struct TimerService: OperationService {
         }
         do {
             let record = try await read()
-            // An outbox knows its app from its job's name, which has no capitals.
+            // An outbox takes its app from its job's lowercase name, so that form matches too.
             let owner = try timerBatcher.job(of: record).spec.task.app
             if owner == app { return record }
             if caller.role != .worker, owner?.lowercased() == app { return record }

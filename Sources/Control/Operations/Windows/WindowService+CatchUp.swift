@@ -38,6 +38,7 @@ extension WindowService {
         try await ledger.values(under: LedgerKind.window.prefix).compactMap { _, stored in
             let window = MaintenanceWindow(lenient: stored)
             let failure = window.catchUpFailure
+            // Skip transient failures. Name the job that failed, or else the first pending one.
             guard failure.map(Self.isTransient) != true,
                 let pending = window.pendingJobs,
                 let name = pending.first(where: { $0 == failure?.values["job"]?.string })
@@ -72,6 +73,7 @@ extension WindowService {
         catchingUp scheduledTime: Instant,
         of job: ObjectRecord
     ) async throws -> String? {
+        // `pendingJobs` is `nil` until the catch-up begins, and any job may then be pending.
         for window in try await list(in: job.key.tenant)
         where window.plan.catchesUp && window.span.contains(scheduledTime)
             && window.pendingJobs?.contains(job.key.name) != false
@@ -118,7 +120,7 @@ extension WindowService {
                     }
                     behind.remove(name)
                 } catch {
-                    // A transient obstacle must not hide one that needs manual action.
+                    // Replace only a transient obstacle; one that needs manual action stays.
                     if rest.catchUpFailure.map(Self.isTransient) != false {
                         rest.catchUpFailure = Self.obstacle(
                             error.problem.reason,
@@ -169,6 +171,7 @@ private struct JobCatchUp: OperationService {
             }
         }
         if let overtaken { throw Problems.windows.overtaken(name, overtaken) }
+        // Also report stops without a pause history, and times of a schedule that the job has lost.
         let gap = history.gap(in: window)
         if !gap.isEmpty, let first = try await pauses.stoppedTimes(of: record, in: gap).first {
             throw Problems.windows.interruptionUnexplained(name, first)
@@ -224,6 +227,7 @@ private struct JobCatchUp: OperationService {
         try await requireUnpaused()
         guard try await isUpstreamDone(behind: behind) else { return false }
         var deferredProblem: Problem?
+        // Check every range with a dry run before starting any.
         for options in owed + [unexplained].compactMap(\.self) {
             let dryRun = try await backfills.backfill(name, options, as: caller, .dryRun)
             let verdicts = dryRun.items.map(\.verdict)

@@ -34,6 +34,7 @@ package struct WindowService: OperationService {
     ) async throws -> MaintenanceWindow? {
         var part = window
         part.plan.jobs = try await jobNames(of: window).filter(filter.admits)
+        // These describe the whole window, so they are reset; the starts are recounted below.
         (part.starts, part.catchUpFailure) = (0, nil)
         part.pendingJobs = window.pendingJobs?.filter(filter.admits)
         for name in part.plan.jobs {
@@ -100,6 +101,7 @@ package struct WindowService: OperationService {
         }
         let now = clock.now
         let ends = window.silences.map { LedgerWrite.remove(Silence.key($0)) }
+        // The window stays stored only if it has begun and its catch-up is still to be done.
         window.plan.catchesUp = window.plan.catchesUp && !givingUp && window.span.lowerBound <= now
         window.plan.until = min(window.plan.until, now)
         window.silences = []
@@ -108,7 +110,7 @@ package struct WindowService: OperationService {
         return window.view(at: now)
     }
 
-    /// The names of the jobs that `window` covers.
+    /// The names of the jobs that `window` covers: those recorded in it, or else those it matches.
     func jobNames(of window: MaintenanceWindow) async throws -> [String] {
         let selector = window.selectedJobs == nil ? window.selector : JobSelector(["*"])
         return try await editor.candidates(for: [selector], in: window.tenant)

@@ -139,11 +139,12 @@ struct DkronRequest {
             url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
         }
         var job = DkronJob.translate(replacingURL(by: password?.bare))
-        // Most clients send no tags, and their jobs have run on one node since release 0.2.0.
+        // Differences in nodes and alerts do not refuse the job. Most clients send no tags, and
+        // their jobs have run on one node since release 0.2.0.
         job.accepted = [.nodes, .alerts]
         if let objection = job.apiRefusal { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
-            _ = try await operations.editor.job(parent, tenant: caller.tenant)
+            _ = try await operations.editor.job(parent, tenant: caller.tenant)  // It must exist.
         }
         if let present = try await operations.editor.current(caller.job(job.name))?.validJob {
             job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.spec))

@@ -38,6 +38,7 @@ extension DkronRequest {
             if let original {
                 let former = DkronJob.document(name, original.spec)
                 let sent = DkronJob.appliedFields(of: original.document, by: original.spec)
+                // A field is unchanged if it renders the same now as when the client sent it.
                 view = view.with((sent.object ?? [:]).filter { view[$0.key] == former[$0.key] })
             }
             guard isWanted(view) else { continue }

@@ -21,7 +21,7 @@ extension XXLJobForms {
         let groups = try await groups()
         let now = SystemClock.wall
         let texts = ["jobDesc", "executorHandler", "author"]
-        let status = Int(form.text("triggerStatus")) ?? -1
+        let status = Int(form.text("triggerStatus")) ?? -1  // 0 is paused, 1 active, -1 both.
         var found = jobs.sorted { $0.id > $1.id }.map { entry in
             let row = XXLJob.document(
                 JobDocument.encodeSpec(entry.job.spec),

@@ -33,7 +33,7 @@ struct XXLJobForms: Sendable {
         if ["login", "auth/doLogin"].contains(path) {
             // Use the token in the URL, with a dummy cookie, or else treat the password as a token.
             signed.key = call.key ?? form.text("password")
-            _ = try await member.reader(of: signed)
+            _ = try await member.reader(of: signed)  // This throws if the token is invalid.
             return reply(
                 withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key",
                 to: call.request
@@ -60,7 +60,7 @@ struct XXLJobForms: Sendable {
             throw call.unknownCall
         case _ where call.path[0] == "jobgroup": return try await respondForGroups()
         case "jobinfo/add", "jobinfo/insert":
-            // Pick an id far above those of imported jobs.
+            // Pick a random id between 2^30 and 2^31, far above those of imported jobs.
             let id = (1 << 30) + Int(SecureRandom.seed() >> 34)
             let ignored = try await put(form.with(["id": .of(id)]), over: nil)
             return XXLJobEndpoint.reply(.string("\(id)")).reportingIgnored(ignored)

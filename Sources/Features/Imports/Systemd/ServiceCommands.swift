@@ -44,6 +44,7 @@ struct ServiceCommands {
             return draft.refuse(section + "EnvironmentFile", why)
         }
         var lines = service.commands.map(service.line)
+        // A leading `-` means that the directory may be missing, so the script tries to enter it.
         if let written = draft[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
             let folder = ifValid({ try unit.expanding(String(written.dropFirst())) })
         {
@@ -96,7 +97,7 @@ struct ServiceCommands {
         let codes = words.map { word -> Int? in
             if let number = UInt8(word) { return Int(number) }
             if let index = Self.codeNames.firstIndex(of: word) { return index + 64 }
-            return ["SUCCESS", "FAILURE"].firstIndex(of: word)
+            return ["SUCCESS", "FAILURE"].firstIndex(of: word)  // Their codes are 0 and 1.
         }
         successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
         draft.markMapped(path, to: "shell")
@@ -149,6 +150,7 @@ struct ServiceCommands {
         let call = argv.joined(separator: " ")
         if command.flags.contains("-") { return "{ \(call) || true; }" }
         let codes = ([0] + successCodes).map(String.init).joined(separator: "|")
+        // As in systemd, a condition that exits with 255 fails the run; other failures skip it.
         if command.step == "ExecCondition" {
             return "{ \(call); case $? in \(codes)) ;; 255) exit 255 ;; "
                 + "*) exit \(Self.skipCode) ;; esac; }"
@@ -167,6 +169,7 @@ struct ServiceCommands {
         }
         var start = [command.argv[0]]
         if command.flags.contains("@") {
+            // `$0` is the program, `$1` its argv[0], and the remaining words are its arguments.
             start = ["/bin/bash", "-c", #"exec -a "$1" "$0" "${@:2}""#] + start
         } else if start[0].first != "/" {
             // Use `env` to bypass shell builtins such as `echo`, `test` and `kill`.
@@ -206,7 +209,7 @@ struct ServiceCommands {
             }
             done += (literal.isEmpty ? "" : literal.shellQuoted) + "\"${\(name)}\""
             literal = ""
-            rest = rest.dropFirst(name.count + 3)
+            rest = rest.dropFirst(name.count + 3)  // This skips `${`, the name and `}`.
         }
         return done + (literal.isEmpty && !done.isEmpty ? "" : literal.shellQuoted)
     }

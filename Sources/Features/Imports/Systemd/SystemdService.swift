@@ -28,7 +28,7 @@ enum SystemdService {
         } else if draft[section + "DynamicUser"]?.isOn != true {
             draft.set("shell.user", "root")
             draft.infer("shell.user: root, since no user is set", fromMissing: path)
-            // A copied unit does not show whether it was enabled, or whether it was a user's unit.
+            // A copied unit lacks `enabled`; `%h` or `default.target` suggest a per-user unit.
             let texts = (draft["service"]?.allStrings ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
             if draft["enabled"] == nil, isPersonal {
@@ -54,7 +54,7 @@ enum SystemdService {
         draft.set("shell.directory", unit.isUserUnit ? "~" : "/")
         draft.map(section + "WorkingDirectory", as: "shell.directory") { path in
             let text = try unit.expanding(path.scalar ?? "")
-            // The command itself changes into an optional directory.
+            // A leading `-` makes the directory optional; the command itself then changes into it.
             return text.hasPrefix("-") ? "/" : .string(text)
         }
         draft.map(section + "UMask", as: "shell.umask") {

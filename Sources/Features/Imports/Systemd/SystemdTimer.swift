@@ -10,6 +10,7 @@ enum SystemdTimer {
         named name: UnitName,
         starting service: UnitName
     ) -> ImportedJob {
+        // An instance of a template unit is named `PREFIX@INSTANCE`, with the instance unescaped.
         let spelled =
             name.instance.isEmpty ? name.base : ifValid { try name.expanding("%p@%I") } ?? name.base
         var draft = Translation(source, title: name.text, name: ForeignName.slug(spelled))

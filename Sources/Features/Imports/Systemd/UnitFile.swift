@@ -52,7 +52,7 @@ struct UnitFile {
     /// Parses a file and merges it over the files read so far.
     mutating func read(_ text: String) {
         var section = ""
-        var pending = ""
+        var pending = ""  // The earlier parts of a line that is continued with a backslash.
         var recentSections: [String] = []  // The last eight `Timer` or `Service` headers of a file.
         for line in Self.lines(of: text) + [""] {
             if line.hasPrefix("# /") { recentSections = [] }
@@ -98,6 +98,7 @@ struct UnitFile {
     /// Assigns a setting; an empty value resets it, along with the other settings of its family.
     private mutating func set(_ key: String, to value: Substring, in section: String) {
         if value.isEmpty, Self.dependencies.contains(key) { return }
+        // `TimeoutSec` sets both timeouts, so it replaces their earlier values.
         if key == "TimeoutSec" {
             for part in ["TimeoutStartSec", "TimeoutStopSec"] { sections[section]?[part] = nil }
         }
@@ -107,6 +108,7 @@ struct UnitFile {
                 value.isEmpty ? "none" : String(value)
             )
         }
+        // A family is all settings with one of these prefixes, such as `OnCalendar`, `OnBootSec`.
         let families = section == "Timer" ? ["On"] : ["Condition", "Assert"]
         let family = families.first(where: key.hasPrefix)
         sections[section] = sections[section]?.filter { other, _ in

@@ -40,7 +40,7 @@ struct UnitSearch {
         let name = text != nil || path.hasSuffix(".timer") ? steps.popLast().map(String.init) : nil
         if steps.last?.hasSuffix(".wants") == true, name != nil { steps.removeLast() }
         let home = steps.map { "/" + $0 }.joined()
-        // The directories may be under another root, such as a mounted disk.
+        // `root` is what precedes a system folder in `home`, such as the path of a mounted disk.
         let root = Self.systemFolders.first(where: home.hasSuffix).map { home.dropLast($0.count) }
         self.files = files
         self.home = home
@@ -49,7 +49,8 @@ struct UnitSearch {
         wanted = name.map { [$0] }
         if let text, let name {
             let units = UnitFile.all(in: text, named: name)
-            // Reload a lone timer file for its drop-ins; `systemctl cat` output already has them.
+            // Use the text as given, except that a lone timer file is reloaded with its drop-ins.
+            // The output of `systemctl cat` already has them.
             guard units.count <= 1, name.hasSuffix(".timer"), files.text(path) != nil else {
                 given = units
                 wanted = units.filter { $1.sections["Timer"] != nil }.keys.sorted()

@@ -112,6 +112,7 @@ enum UnsupportedSettings {
                 }
             }
         }
+        // The rules ignore `After`, but an ordering after another service does make a difference.
         let order = "service.Unit.After"
         if draft.texts(at: order).contains(where: { $0.contains(".service") }) {
             let reason = "it does not wait for a service that is still starting"

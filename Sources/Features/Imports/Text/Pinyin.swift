@@ -1,6 +1,6 @@
 /// The pinyin of common Chinese characters: those of GB 2312 and of the first level of Big5.
 ///
-/// Each has its first `kMandarin` reading, without its marks.
+/// Each word is a first `kMandarin` reading without its marks, followed by its characters.
 ///
 /// Imported jobs' names derive from this table, so a change would break matching on reimport.
 ///

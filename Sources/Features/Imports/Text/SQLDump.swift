@@ -65,7 +65,7 @@ struct SQLDump {
             case "copy":
                 for line in lines { try add(SQLTokens.cells(of: line), named: names, to: table) }
             case "update", "delete", "truncate", "drop":
-                guard lastIDs[table] != nil else { continue }
+                guard lastIDs[table] != nil else { continue }  // It has no rows to change.
                 throw Untranslatable("this SQL changes rows of \(table.prefix(80)); \(Self.advice)")
             default: continue
             }

@@ -30,6 +30,7 @@ struct SQLTokens {
     init(_ text: String) {
         rest = Array(text.utf8)[...]
         let head = String(decoding: rest.prefix(20_000), as: UTF8.self).lowercased()
+        // The dump is MySQL's if it has table names in backticks, or no sign of another database.
         let otherDialectMarkers = [
             "postgresql database dump", "type    : postgresql", "standard_conforming", "varchar2",
             "public.xxl_", "\"xxl_job_",
@@ -118,7 +119,7 @@ struct SQLTokens {
             } else if byte != quote {
                 bytes.append(byte)
             } else if rest.first == quote {
-                bytes.append(rest.removeFirst())
+                bytes.append(rest.removeFirst())  // A doubled quote stands for one.
             } else {
                 return String(decoding: bytes, as: UTF8.self)
             }

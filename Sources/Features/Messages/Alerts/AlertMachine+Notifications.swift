@@ -64,6 +64,7 @@ extension AlertMachine {
 
     /// Whether to delay `incident` because its cause may still be detected, or has only just ended.
     private func awaitsCause(_ incident: Incident, _ policy: Policy, at now: Instant) -> Bool {
+        // Once inhibited, it alerts only if it is still unhealthy after the grace period.
         if let last = inhibitedAt[incident.id]?[policy.name] {
             return incident.closed != nil || incident.healthySince != nil
                 || now < last + Self.causeGrace
@@ -118,7 +119,7 @@ extension AlertMachine {
                 share.add(next.size, for: tenant)
                 messages.append(next)
             }
-            share.add(incident.size, for: tenant)
+            share.add(incident.size, for: tenant)  // The changed incident is stored too.
             let isOver =
                 incident.closed != nil && incident.pendingListeners.isEmpty
                 && incident.listeners.isEmpty

@@ -233,7 +233,7 @@ extension AlertMachine {
             {
                 continue
             }
-            // A 0.2.0 member does not report the state of the other shards.
+            // Release 0.2.0 reports each shard alone, so another shard's success is no recovery.
             if end.consequence == .unrecorded, let shard = incident[.shard],
                 shard != run.key.shard.description,
                 shard.hasSuffix("/\(run.key.shard.count)")
@@ -265,6 +265,7 @@ extension AlertMachine {
             incident.cause = Incident.Topic(.nodeDown, run.node.text, in: topic.tenant)
         }
         guard let known = self[topic] else { return raise(incident, at: end.time) }
+        // The id derives from the run, so a known id means that this run has opened an incident.
         let isCounted = incidents[incident.id] != nil || known[.run] == run.id.text
         let isNewestFailure = (known.failures[end.scheduleKey] ?? .min) < fence
         let isBeforeRecovery = end.time < (known.healthySince ?? .epoch)
@@ -383,7 +384,6 @@ extension Incident.Topic {
         self.init(kind, job.name, in: job.tenant)
     }
 
-    /// The topic of an outage of the store.
     static func store(in tenant: String) -> Self {
         Self(.storeTrouble, Incident.storeSubject, in: tenant)
     }
@@ -397,7 +397,7 @@ extension Incident.Topic {
 extension RunRecord {
     package func topic(_ kind: Incident.Kind) -> Incident.Topic { .init(kind, of: name) }
 
-    /// Whether a person has declared this outcome; an event has no `values` that would say so.
+    /// Whether a person has declared this outcome; it is inferred because events omit `values`.
     fileprivate var isMark: Bool { session == .unowned && node.text.isEmpty }
 }
 

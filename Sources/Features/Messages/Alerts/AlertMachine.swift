@@ -98,14 +98,13 @@ package struct AlertMachine: Sendable {
     /// The jobs for which a success may be a recovery: they have an incident or replaced runs.
     package var watched: Set<ObjectKey> { Set(open.keys.compactMap(\.job)).union(replaced.keys) }
 
-    /// The open incident of `topic`.
     package subscript(topic: Incident.Topic) -> Incident? { open[topic].flatMap { incidents[$0] } }
 
     /// Opens `incident`, or records that the open incident for its topic persists.
     package mutating func raise(_ incident: Incident, at now: Instant) {
         let topic = incident.topic
         guard self[topic] == nil else { return markUnhealthy(incident, at: now) }
-        guard incidents[incident.id] == nil else { return }
+        guard incidents[incident.id] == nil else { return }  // It has already been closed.
         var incident = attributed(incident, at: now)
         // A job that suffers from a known cause is not unstable itself.
         if incident.cause == nil, let former = recoveries.removeValue(forKey: topic),
@@ -131,7 +130,7 @@ package struct AlertMachine: Sendable {
 
     /// Raises an incident about work that waits, and keeps its `reason` current.
     ///
-    /// The reason may change with every scan, so it is replaced once per ``describeInterval``.
+    /// The reason changes often, so without a new cause it is kept for ``describeInterval``.
     package mutating func raise(
         wait incident: Incident,
         because reason: Reason,
@@ -171,7 +170,7 @@ package struct AlertMachine: Sendable {
         func update(_ known: inout Incident) {
             known.facts = incident.facts
             known.codedReason = incident.codedReason
-            // An incident stored by 0.3.0 does not record which causes it was sent for.
+            // A new cause restarts the escalation, unless no causes were recorded, as in 0.3.0.
             if !new.isEmpty, !known.causes.isEmpty {
                 known.progress = [:]
                 known.lastCauseAt = now
@@ -200,7 +199,7 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// How long a subject that failed again after a healthy `period` must now stay healthy.
+    /// How long a subject must now stay healthy: twice its last healthy `period`, within bounds.
     private static func settleTime(afterHealthy period: Duration) -> Duration {
         min(max(.seconds(period.milliseconds / 1_000) * 2, minSettleTime), maxSettleTime)
     }
@@ -255,7 +254,6 @@ package struct AlertMachine: Sendable {
         recoveries[topic] = (began, incident.healthySince ?? now, incident.isUnstable)
     }
 
-    /// Records whether the job of `topic` is paused.
     package mutating func record(isPaused: Bool, of topic: Incident.Topic) {
         guard self[topic]?.isPaused != isPaused else { return }
         change(topic) { $0.isPaused = isPaused }

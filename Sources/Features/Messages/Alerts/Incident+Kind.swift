@@ -97,7 +97,7 @@ extension Incident.Kind {
         ][self]
     }
 
-    /// Whether a policy may name this kind; it receives the others with the one that implies them.
+    /// Whether a policy may name this kind; of the implied kinds, it may name only `timers`.
     private var isSubscribable: Bool { impliedBy == nil || self == .timers }
 
     /// Whether this kind is only a warning, meaning that no work has been lost yet.

@@ -179,7 +179,7 @@ package struct Incident: Equatable, Sendable {
         codedReason = reason.asValue
     }
 
-    /// Replaces the times that a clock wrote while it was ahead by `now`.
+    /// Resets to `now` the times that are in the future, because a fast clock wrote them.
     mutating func dropTimesAhead(of now: Instant) {
         func corrected(_ time: Instant) -> Instant { time.isAhead(of: now) ? now : time }
         (since, last) = (corrected(since), corrected(last))
@@ -254,7 +254,7 @@ extension Incident: Document {
     private static let basicFields: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "The id used to acknowledge the incident."),
         Field("since", \.since, .instant, help: "When the incident began.").markedRequired
-            .then { incident, _ in incident.last = incident.since },
+            .then { incident, _ in incident.last = incident.since },  // The default for `last`.
         Field("closed", \.closed, .instant, help: "When the incident was closed."),
         Field(
             "facts",

@@ -73,6 +73,7 @@ extension MessageRules {
                 policy: policy.name,
                 channel: level.channel,
                 recipients: named,
+                // Each level's wait counts from the previous level, so the waits add up.
                 wait: policy.levels[...index].dropFirst().reduce(.zero) { $0 + $1.wait },
                 failuresInARow: policy.spec.failuresInARow
             )

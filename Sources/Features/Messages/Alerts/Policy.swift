@@ -2,7 +2,6 @@
 
 package import Vocabulary
 
-/// An alert policy, with its matching and escalation logic.
 package struct Policy: Sendable {
     /// Returns the named time zone's offset from UTC at a given time, in seconds.
     package typealias ZoneOffset = (String, Instant) -> Int
@@ -40,12 +39,13 @@ package struct Policy: Sendable {
             return false
         }
         guard topic.kind.isOfJob else { return true }
+        // Only these two kinds have a minimum duration.
         let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
         if let threshold, now < incident.since + threshold { return false }
         return selector.matches(incident.candidate)
     }
 
-    /// Whether the policy subscribes to individual run outcomes such as `notice`.
+    /// Whether to report one run's outcome; a failure only if successes are reported too.
     func wantsNotice(_ notice: Incident, at now: Instant, offset: ZoneOffset) -> Bool {
         (kinds.contains(.succeeded) || !notice.topic.kind.needsAction) && matches(notice, at: now)
             && !isQuiet(about: notice, at: now, offset)
@@ -75,7 +75,7 @@ package struct Policy: Sendable {
         offset: ZoneOffset
     ) -> [(level: Level, at: Instant)] {
         let progress = incident.progress[name]
-        // A first alert that is due but was not generated is inhibited by another incident.
+        // Outside quiet hours, a missing first alert means that another incident inhibits it.
         guard incident.healthySince == nil, !incident.isPaused, alerts(of: incident, at: now),
             progress != nil || isQuiet(about: incident, at: now, offset)
         else { return [] }

@@ -262,8 +262,8 @@ extension PolicySpec {
         return selector
     }
 
-    /// The edits of a job's `alerts` that would enforce this policy's threshold and quiet hours,
-    /// where `other` defeats them by alerting the same people sooner; empty if it does not.
+    /// Returns the edits that copy this policy's `after` and `quiet` to a job's `alerts`, if
+    /// `other` would alert the same people after fewer failures, or has no quiet hours.
     package func calmUndone(by other: Self) -> [String] {
         let shared = Set(kinds).intersection(other.kinds)
         guard channel == other.channel, recipients == other.recipients else { return [] }
@@ -277,7 +277,6 @@ extension PolicySpec {
         return edits
     }
 
-    /// Whether the policy is for some jobs only.
     package var selectsJobs: Bool { jobs != nil || owner != nil || !labels.isEmpty }
 
     /// The index of the default policy created by release 0.2.0, which misses newer incident kinds;

@@ -57,7 +57,7 @@ extension Channel {
         let start = min(written, message.alert?.since ?? written)
         let end = message.alert.map { alert in
             let term = alert.since == nil ? Self.legacyAlertLifetime : Self.alertLifetime
-            // An end time in the future by Alertmanager's clock would not shorten the alert.
+            // A recovery ends at `written`, not `now`, in case Alertmanager's clock is behind.
             return alert.isRecovery ? written : now + term
         }
         let link = message.document.webLinks.first.map(\.value)

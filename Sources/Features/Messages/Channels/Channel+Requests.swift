@@ -78,6 +78,7 @@ extension Channel {
         ]
         guard !secret.isEmpty else { return .json(url, body) }
         let time = "\(now.unixSeconds)"
+        // Feishu signs an empty message, with the time and the secret as the key.
         let signature = Base64.text(Hashing.hmacSHA256([], key: "\(time)\n\(secret)".utf8Bytes))
         return .json(url, body.with(["timestamp": .string(time), "sign": .string(signature)]))
     }

@@ -129,7 +129,7 @@ package struct Channel: Equatable, Sendable {
         return "\(parts.scheme)://***"
     }
 
-    /// `url` as it is given to libcurl, which would take parts of a password for the host.
+    /// `url` with any password escaped, since libcurl would take parts of it for the host.
     package static func escaped(_ url: String) -> String {
         parts(of: url).flatMap { $0.password == nil ? nil : $0.escaped } ?? url
     }

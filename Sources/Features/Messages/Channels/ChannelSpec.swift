@@ -55,7 +55,7 @@ package struct ChannelSpec: Equatable, Sendable {
 extension ChannelSpec: Document {
     package static let blank = Self()
 
-    /// The fields of all types.
+    /// The fields of all types; `keepsEncryptedValues` marks those that cannot redirect a secret.
     package static let table = FieldTable<Self>(commonFields, typeSpecificFields, httpFields)
         .checked(check)
 

@@ -64,6 +64,7 @@ struct MailText {
             sheet == nil
             ? "text/csv; charset=utf-8"
             : "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+        // A file name that needs escaping is written in the form of RFC 2231, `filename*=`.
         let safe = String(
             message.document.attachment.oneLine.suffix(60).map { "/\\".contains($0) ? "_" : $0 }
         )

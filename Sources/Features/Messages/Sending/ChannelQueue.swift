@@ -118,7 +118,7 @@ package struct ChannelQueue: Sendable {
 
     /// Starts the next request, if one is due and the channel's rate limit allows it.
     ///
-    /// An alert is merged with the other alerts for its recipient, even those not yet due.
+    /// An alert is merged with the others for its recipient, due or not, unless a program gets it.
     package mutating func start(_ channel: Channel, at now: Instant) -> MessageDelivery? {
         starts.removeAll { !Self.isRecent($0, at: now) }
         if !Self.isPending(until: pausedUntil, at: now) { pausedUntil = .epoch }
@@ -330,8 +330,8 @@ extension Message {
         OrderingKey(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
-    /// After this many attempts, a message that may have been sent is given up when another gets no
-    /// response; an alert is exempt, unless it goes to a phone.
+    /// Beyond this many attempts, a repeated unknown outcome ends a message's retries, except for
+    /// an alert that does not go to a phone.
     private static let repeatLimit = 3
 
     /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.

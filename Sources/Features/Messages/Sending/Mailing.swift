@@ -24,9 +24,7 @@ package struct Mailing {
     private let template: MessageTemplate
     package let channel: Channel
 
-    /// Looks up the channel and the template of `task`.
-    ///
-    /// - Throws: If `task` names a channel or template that is not in `rules`.
+    /// Looks up the channel and the template of `task`, and throws if `rules` lacks either.
     package init(
         _ task: MessageTask,
         in tenant: String,
@@ -69,7 +67,7 @@ package struct Mailing {
         let excess = "the messages exceed \(SizeText.format(limit)) in total"
         let tooLarge = ValidationError(detail: "\(excess); use fewer recipients, or send a link")
         var filler = TextFiller(budget: ByteBudget(limit), limitError: tooLarge)
-        // Each group is handled at its first row, so that the messages keep the rows' order.
+        // Each group is handled and removed at its first row, so messages keep the rows' order.
         let groupKeys = table.dropFirst().map { row in columns.map { row[$0] } }
         for cells in columns.isEmpty ? [[]] : groupKeys {
             guard let rows = groups.removeValue(forKey: cells) else { continue }

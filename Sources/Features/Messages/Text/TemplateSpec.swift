@@ -78,6 +78,7 @@ extension TemplateParts: Document {
 
     /// The format of a translation, in which `null` removes a part of the base template.
     fileprivate static let translation = format.reading { value, location in
+        // Each `null` is read as an empty part, since `nil` would inherit the base template's part.
         let nulls = (value.object ?? [:]).filter { $1 == .null }
         let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
         let blanks = (empty.encoded.object ?? [:]).filter { nulls[$0.key] != nil }
@@ -85,9 +86,7 @@ extension TemplateParts: Document {
     }
 }
 
-/// The user-defined configuration of a template.
 package struct TemplateSpec: Equatable, Sendable {
-    /// Per-language overrides of a template's parts.
     struct Translations: Equatable, Sendable {
         var parts: [MessageLanguage: TemplateParts] = [:]
     }

@@ -26,7 +26,7 @@ package struct Obligation: Sendable {
         /// Drain an outbox whose job is paused, while its application goes on writing rows.
         case pausedOutbox(UID)
 
-        /// The groups of work of which only a limited number are tracked.
+        /// The groups of work; a scan keeps only a sample of the obligations in each group.
         enum Kind { case scheduledTime, start, run, ping, catchUp, outbox }
 
         var kind: Kind {

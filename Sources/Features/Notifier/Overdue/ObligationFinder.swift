@@ -84,6 +84,7 @@ struct ObligationFinder {
         ).runs
         return suspects.compactMap { job in
             let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
+            // Stuck means many attempts, the last one recent and without a Pod, and none begun.
             guard let last = ended.first,
                 last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
                 last.claimedAt.duration(to: now) < Self.giveBackWindow,
@@ -149,7 +150,7 @@ struct ObligationFinder {
         by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)
     ) -> [Item] {
         var candidates = items.shuffled()
-        _ = candidates.partition { !former.contains(identity($0).work) }
+        _ = candidates.partition { !former.contains(identity($0).work) }  // New work goes last.
         var share = RoundShare(limit: Self.tenantShare)
         return candidates.filter { share.take(for: identity($0).job.tenant) }
     }

@@ -11,7 +11,6 @@ package struct BackupPage: PayloadStruct {
     package static let table = FieldTable<Self>(.fields(of: \.head), .fields(of: \.contents))
 }
 
-/// Identifies a backup.
 package struct BackupMarkView: PayloadStruct {
     package var id = ""
     package var created = Instant.epoch

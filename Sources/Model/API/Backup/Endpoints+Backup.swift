@@ -37,7 +37,6 @@ extension Endpoints {
     )
 }
 
-/// Which page of a backup is asked for.
 package struct BackupQuery: PayloadStruct {
     /// The pagination cursor; empty for the first page.
     package var cursor = ""
@@ -100,7 +99,6 @@ package struct SecretsRestoreRequest: PayloadStruct {
     ])
 }
 
-/// The result of restoring one page.
 package struct RestoredPageView: PayloadStruct {
     package var taken: [String] = []
 
@@ -114,7 +112,6 @@ package struct RestoredPageView: PayloadStruct {
     ])
 }
 
-/// The response to finishing a restore.
 package struct RestoredView: PayloadStruct {
     package var revision = Revision.zero
 

@@ -54,7 +54,6 @@ package struct CalendarsQuery: PayloadStruct {
 package struct CalendarView: PayloadStruct {
     /// The jobs that use the calendar.
     package struct Status: PayloadStruct {
-        /// The maximum number of job names in `jobs`.
         private static let namedJobs = 5
 
         package var jobCount = 0
@@ -109,7 +108,6 @@ package struct CalendarView: PayloadStruct {
     )
 }
 
-/// Which year of a calendar is wanted.
 package struct YearQuery: PayloadStruct {
     package var year: Int?
 

@@ -257,7 +257,6 @@ package struct AttentionView: PayloadStruct {
     )
 }
 
-/// The query parameters for listing the problems that need attention.
 package struct AttentionQuery: PayloadStruct {
     package var limit: Int?
     package var job: String?

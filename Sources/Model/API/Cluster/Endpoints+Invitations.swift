@@ -4,7 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    /// In a request, asks any member to list the masters' addresses in the same response header.
+    /// A request with this header gets the masters' addresses in the response header of that name.
     package static let mastersHeader = "Rota-Masters"
 
     package static let authority = text("/v1/cluster/authority", "Shows the CA certificate")
@@ -23,12 +23,10 @@ extension Endpoints {
     )
 }
 
-/// The role that an invited host gets.
 package enum InvitedRole: String, WireEnum {
     case node, master, client
 }
 
-/// A request for an invitation, with its role and lifetime.
 package struct InvitationRequest: PayloadStruct {
     package static let defaultLifetime = Duration.seconds(15 * 60)
 
@@ -49,7 +47,6 @@ package struct InvitationRequest: PayloadStruct {
     ])
 }
 
-/// An invitation that has just been made.
 package struct InvitationView: PayloadStruct {
     package var text = ""
     package var role = OpenEnum(InvitedRole.node)
@@ -87,7 +84,6 @@ package struct InvitationView: PayloadStruct {
     ])
 }
 
-/// An invited host's request to join the cluster.
 package struct JoinRequest: PayloadStruct {
     package var ticket = ""
     package var names: [NodeName] = []

@@ -26,7 +26,6 @@ extension Endpoints {
     )
 }
 
-/// All keys of a cluster.
 package typealias KeyListing = Listing<KeyView, KeyRingView>
 
 /// The properties of the key ring: the cluster's numbered keys, of which one encrypts.

@@ -32,7 +32,6 @@ extension Endpoints {
         "Shows this node's status"
     )
 
-    /// Creates a GET endpoint that takes no input and returns plain text.
     static func text(
         _ pattern: String,
         _ summary: String
@@ -57,7 +56,6 @@ package struct ReleaseView: PayloadStruct {
 
 /// All routes of a master, and its limits.
 package struct IndexView: PayloadStruct {
-    /// The parameters and body fields that one route accepts.
     package struct Input: PayloadStruct {
         package var parameters: [String] = []
         package var body: [String]?

@@ -56,7 +56,6 @@ package typealias ViewpointListing = Listing<ViewpointView, Nothing>
 
 /// The master that reports on the members.
 package struct ObserverView: PayloadStruct {
-    /// How far clocks may be off.
     package struct Limits: PayloadStruct {
         package var skewedMilliseconds: Int64 = 0
         package var outMilliseconds: Int64 = 0
@@ -126,7 +125,6 @@ package struct ViewpointView: PayloadStruct {
     ])
 }
 
-/// How a node is to be drained.
 package struct DrainRequest: PayloadStruct {
     package var deadline: Duration?
 

@@ -7,7 +7,6 @@ package import Vocabulary
 package struct OpenAPI {
     /// An endpoint as one member serves it.
     package struct Operation: Sendable {
-        /// The scope of the resources that an operation accesses.
         package enum Scope: Sendable {
             /// Anybody may call it without signing in.
             case open

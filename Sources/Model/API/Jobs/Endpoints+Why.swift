@@ -12,7 +12,6 @@ extension Endpoints {
 
 extension SkipReason: WireEnum {}
 
-/// Selects the scheduled time to explain.
 package struct WhyQuery: PayloadStruct {
     package var at: Instant?
     package var wording = LanguageQuery()

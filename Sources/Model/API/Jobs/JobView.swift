@@ -195,7 +195,6 @@ package struct PauseView: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// The field `warnings` of a response about a spec.
     static func warnings(_ path: Path<[String]>) -> Self {
         .defaulted(
             "warnings",

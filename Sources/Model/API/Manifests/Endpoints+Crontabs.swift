@@ -59,7 +59,6 @@ package struct CrontabRequest: PayloadStruct {
 
 /// The result of importing a crontab, or of a dry run.
 package struct CrontabView: PayloadStruct {
-    /// The result for one line.
     package enum Outcome: WireEnum {
         case job(Manifest.Action)
         /// The line defines no job, but has a note for the user.

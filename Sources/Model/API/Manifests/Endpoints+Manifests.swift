@@ -86,7 +86,6 @@ package struct ApplyRequest: PayloadStruct {
 
 /// The result of applying manifests, or of a dry run.
 package struct AppliedView: PayloadStruct {
-    /// The result for one object.
     package struct Result: PayloadStruct {
         package var kind = ""
         package var name = ""
@@ -125,7 +124,6 @@ package struct AppliedView: PayloadStruct {
     /// The titles of the objects that change.
     package var changed: [String] { results.filter { $0.action != .unchanged }.map(\.title) }
 
-    /// Returns the number of objects whose action is `action`.
     package func count(of action: Manifest.Action) -> Int { results.count { $0.action == action } }
 
     package static let table = FieldTable<Self>([

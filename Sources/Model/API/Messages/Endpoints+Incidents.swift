@@ -265,7 +265,6 @@ package struct QuietRequest: PayloadStruct {
     ])
 }
 
-/// A request to silence the incidents of some jobs or nodes.
 package struct SilenceRequest: PayloadStruct {
     package var subject = ""
     package var start: Instant?

@@ -163,7 +163,6 @@ extension ReceiptPath {
     package var token: String { segments[1] }
 }
 
-/// The run and language with which a template is rendered.
 package struct TemplatePreviewQuery: PayloadStruct {
     package var run = RunID("")
     /// The language to render in; an unknown one falls back to the template's own.
@@ -175,7 +174,6 @@ package struct TemplatePreviewQuery: PayloadStruct {
     ])
 }
 
-/// An unsaved template, and the run and language with which to render it.
 package struct FillingRequest: PayloadStruct {
     package var spec = SpecTree<TemplateSpec>()
     package var run: RunID?
@@ -214,7 +212,6 @@ package struct FilledView: PayloadStruct {
     ])
 }
 
-/// Which runs the policies are tried on.
 package struct SimulationQuery: PayloadStruct {
     /// How far back to simulate; `nil` means a week.
     package var age: Duration?

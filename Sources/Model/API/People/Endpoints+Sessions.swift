@@ -110,7 +110,6 @@ package struct SessionView: PayloadStruct {
 
 /// The identity and rights of the caller.
 package struct CallerView: PayloadStruct {
-    /// The kind of principal that has authenticated.
     package enum Kind: String, WireEnum { case user, token, member }
 
     package var name = ""
@@ -199,7 +198,6 @@ package struct SignInRequest: PayloadStruct {
     ])
 }
 
-/// Which sessions end.
 package struct SignOutQuery: PayloadStruct {
     package var isEverywhere = false
 
@@ -208,7 +206,6 @@ package struct SignOutQuery: PayloadStruct {
     ])
 }
 
-/// A change of one's password.
 package struct PasswordRequest: PayloadStruct {
     package var old = ""
     package var new = ""

@@ -170,7 +170,7 @@ package struct TokenRequest: PayloadStruct {
         if isWorker, request.app == nil || request.tenant == "*" {
             members.report(\.app, Reasons.requests.workerTokenNeedsApp())
         }
-        // Without a tenant, the request is checked again once that is known.
+        // A backup token must cover all tenants; a missing tenant is checked by `scope(in:at:)`.
         let isLimited = request.app != nil || !request.tenant.isNil(or: "*")
         if request.role?.known == .backup, isLimited {
             members.report(\.role, Reasons.requests.backupTokenNeedsCluster())
@@ -179,6 +179,7 @@ package struct TokenRequest: PayloadStruct {
             guard let name, !ObjectKey.isValid(name: name) else { return }
             members.location(of: path).reportInvalid(.string(name), write: "a-z, 0-9 and . _ / -")
         }
+        // Only a worker token's app may have capital letters.
         check(isWorker ? request.app?.lowercased() : request.app, at: \.app)
         check(request.tenant == "*" ? nil : request.tenant, at: \.tenant)
     }

@@ -155,7 +155,6 @@ package struct UserView: PayloadStruct {
     )
 }
 
-/// A single-use sign-in link.
 package struct LinkView: PayloadStruct {
     /// The example link in the API description.
     static let address: Value = "https://rota.example.org/sign-in?code=CODE"

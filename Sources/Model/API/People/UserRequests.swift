@@ -8,7 +8,7 @@ package import Vocabulary
 
 /// The profile fields that users may change themselves.
 package struct ProfileRequest: PayloadStruct {
-    package var mail: String??
+    package var mail: String??  // `nil` keeps the field, and `.some(nil)` removes it.
     package var language: String??
     package var zone: String??
 
@@ -82,6 +82,7 @@ package struct UserChangeRequest: PayloadStruct {
         if let clusterRole { user.clusterRole = clusterRole?.known }
         if user.roles[tenant] == nil { user.apps[tenant] = nil }
         if let app { user.apps[tenant] = app }
+        // An app limits a role in its tenant, so it needs one, and a cluster role would evade it.
         let hasRoleForEachApp = user.apps.keys.allSatisfy(user.roles.keys.contains)
         guard user.apps.isEmpty || (user.clusterRole == nil && hasRoleForEachApp) else {
             throw .field(Self.name(of: \.app), Reasons.requests.appNeedsTenantRole())

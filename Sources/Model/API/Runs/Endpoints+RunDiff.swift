@@ -10,7 +10,6 @@ extension Endpoints {
     )
 }
 
-/// Selects the run to compare with.
 package struct RunDiffQuery: PayloadStruct {
     package var other: RunID?
 
@@ -23,9 +22,7 @@ package struct RunDiffQuery: PayloadStruct {
     ])
 }
 
-/// The differences between two runs.
 package struct RunDiffView: PayloadStruct {
-    /// One value that differs.
     package struct Change: PayloadStruct {
         /// The kind of value; `given` is a result received from an upstream job.
         package enum Kind: String, WireEnum {
@@ -60,7 +57,6 @@ package struct RunDiffView: PayloadStruct {
         ])
     }
 
-    /// An edit of the job's spec between the two runs.
     package struct Edit: PayloadStruct {
         package var version: Int64 = 0
         package var author = ""

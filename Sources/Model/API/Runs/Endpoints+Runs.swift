@@ -109,7 +109,6 @@ package struct KillRequest: PayloadStruct {
 }
 
 extension Field where Owner: Payload {
-    /// The field `warnings` of the response to a start.
     static func overlapWarnings(_ path: Path<[Reason]>) -> Self {
         .defaulted("warnings", path, "Warnings about earlier work that this may overlap or repeat.")
     }
@@ -124,7 +123,6 @@ extension Field where Owner: Payload {
         )
     }
 
-    /// The parameter `job` of a list.
     package static func onlyJob(_ path: Path<String?>) -> Self {
         .optional("job", path, "Return only results for this job.", as: "report")
     }

@@ -67,7 +67,6 @@ package struct StartRequest: PayloadStruct {
     ])
 }
 
-/// A request to run a job spec once without saving it.
 package struct UnsavedRunRequest: PayloadStruct {
     package var spec = SpecTree<JobSpec>()
 
@@ -151,7 +150,6 @@ package struct TruncationView: PayloadStruct {
     ])
 }
 
-/// The job filter and the limit for listing pending starts.
 package struct TriggersQuery: PayloadStruct {
     package var job: String?
     package var limit: Int?
@@ -159,7 +157,6 @@ package struct TriggersQuery: PayloadStruct {
     package static let table = FieldTable<Self>([.onlyJob(\.job), .limit(\.limit)])
 }
 
-/// How many starts one request is to cancel.
 package struct BatchQuery: PayloadStruct {
     package var limit: Int?
 

@@ -11,7 +11,6 @@ package struct RetryQuery: PayloadStruct {
     package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isRerun)])
 }
 
-/// The options of the retry to preview.
 package struct RetryPlanQuery: PayloadStruct {
     package var isRerun = false
     package var includesChain = false

@@ -25,7 +25,6 @@ extension RunView {
         )
     }
 
-    /// The question that an open approval asks.
     package struct Approval: PayloadStruct {
         package var question = ""
         package var approvers: [String] = []

@@ -88,6 +88,7 @@ package struct RunView: PayloadStruct {
         mark = Mark(run)
         pod = run.values.pod.map { "\($0.site)/\($0.name)" }
         successor = run.values.pod?.successor
+        // A Pod that waits for a node to take it over shows that as its reason.
         guard run.isUnwatched else { return }
         ending = Reasons.endings.podUnwatched()
         reason = Reasons.endings.podUnwatched().text
@@ -204,9 +205,7 @@ package struct RunView: PayloadStruct {
 }
 
 extension RunView {
-    /// An exit code, a signal or an HTTP status.
     package struct Exit: PayloadStruct {
-        /// What the number is.
         package enum Kind: String, WireEnum { case code, signal, http }
 
         package var kind = OpenEnum(Kind.code)
@@ -218,7 +217,6 @@ extension RunView {
         ])
     }
 
-    /// An order to end a run.
     package struct Kill: PayloadStruct {
         package var author = ""
         package var ordered = Instant.epoch
@@ -263,7 +261,6 @@ extension RunView {
         private static let sample = Self(.nodeSilent, on: NodeName("web1"))
     }
 
-    /// A run's reported progress.
     package struct Progress: PayloadStruct {
         package var percent = 0
         package var text = ""

@@ -37,7 +37,6 @@ package struct InstantsQuery: PayloadStruct {
     ])
 }
 
-/// When one job is due.
 package struct InstantsView: PayloadStruct {
     package var items: [Instant] = []
     package var scheduleDescription = ""
@@ -52,7 +51,6 @@ package struct InstantsView: PayloadStruct {
     ])
 }
 
-/// Which of the next starts are wanted.
 package struct UpcomingQuery: PayloadStruct {
     package var limit: Int?
     package var text: String?
@@ -79,7 +77,6 @@ package struct UpcomingQuery: PayloadStruct {
     ])
 }
 
-/// The next starts of all jobs.
 package struct UpcomingView: PayloadStruct {
     /// One scheduled time of one job.
     package struct Start: PayloadStruct {
@@ -144,7 +141,6 @@ package struct StartLoadQuery: PayloadStruct {
 
 /// The number of starts due in each upcoming interval.
 package struct StartLoadView: PayloadStruct {
-    /// One interval and its starts.
     package struct Part: PayloadStruct {
         package var from = Instant.epoch
         package var starts = 0
@@ -176,6 +172,5 @@ package struct StartLoadView: PayloadStruct {
 }
 
 extension Format<Int> {
-    /// An integer from 1 to the maximum page size.
     fileprivate static var pageSize: Self { .integer(in: 1...PageLimits.items) }
 }

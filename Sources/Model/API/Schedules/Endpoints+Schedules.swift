@@ -133,7 +133,7 @@ extension Field where Owner: Payload {
 }
 
 extension Format<String> {
-    /// Accepts one schedule or a job's list of them; their parameters do not affect timing.
+    /// Accepts one schedule, or joins a list of them; of a mapping, only `cron` affects timing.
     fileprivate static var schedules: Self {
         let text = String.wireFormat
         return Self(

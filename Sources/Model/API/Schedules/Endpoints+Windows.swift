@@ -36,7 +36,6 @@ package struct WindowEndQuery: PayloadStruct {
     ])
 }
 
-/// A request to plan a maintenance window.
 package struct WindowRequest: PayloadStruct {
     package var jobs: [String] = []
     package var from: Instant?
@@ -70,7 +69,6 @@ package struct WindowRequest: PayloadStruct {
 }
 
 package struct WindowView: PayloadStruct {
-    /// The phase of a window.
     package enum State: String, WireEnum {
         case planned, open
         case catchingUp = "catching-up"

@@ -121,7 +121,6 @@ package struct TimerView: PayloadStruct {
     ])
 }
 
-/// The result of one change to a timer.
 package struct TimerChangeView: PayloadStruct {
     /// What the store has done.
     package enum Result: String, WireEnum {
@@ -172,7 +171,6 @@ package struct TimerChangeView: PayloadStruct {
     ])
 }
 
-/// The results of a batch of timer changes.
 package struct TimerBatchView: PayloadStruct {
     package var items: [TimerChangeView] = []
 

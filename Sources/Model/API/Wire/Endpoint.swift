@@ -43,7 +43,6 @@ package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Res
         )
     }
 
-    /// Builds a request to this endpoint.
     package func callAsFunction(
         _ path: Path,
         query: Query = Query(),
@@ -76,7 +75,6 @@ package typealias GetEndpoint<Path: PathParameters, Query: Payload, Response: Pa
     Endpoint<Path, Query, Nothing, Response>
 
 extension Endpoint where Path == Nothing {
-    /// Builds a request to this endpoint.
     package func callAsFunction(
         query: Query = Query(),
         body: Body = Body()
@@ -109,7 +107,6 @@ package enum HTTPMethod: String, Sendable {
 
 /// An endpoint as data, for routers and descriptions.
 package struct EndpointDescription: Sendable {
-    /// A special behaviour of an endpoint.
     package enum Trait: Sendable {
         /// With `tenant=*`, the response covers every tenant that the caller may see.
         case listsAllTenants

@@ -5,7 +5,7 @@ package import Fields
 package import Vocabulary
 
 extension Problem {
-    /// The refusal as a document.
+    /// The refusal as a document, with any fields of `extra` that ``ProblemView`` does not know.
     package var value: Value { Value.object(extra).with(ProblemView(self).value.object ?? [:]) }
 }
 

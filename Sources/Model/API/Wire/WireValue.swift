@@ -127,7 +127,6 @@ extension Revision: WireValue {
 }
 
 extension Value: WireValue {
-    /// Passes an arbitrary document through unchanged.
     package static var wireFormat: Format<Self> { .data }
 }
 
@@ -152,6 +151,7 @@ extension Format {
     /// The nullable version of this format, which maps `null` to `nil`.
     package var orNull: Format<Content?> {
         Format<Content?>(shape.orNull) { value, location in
+            // `.some(nil)` is a valid `null`, whereas a plain `nil` means that reading failed.
             value == .null ? .some(nil) : read(value, location).map(Optional.some)
         } write: {
             $0.map(write) ?? .null

@@ -79,7 +79,6 @@ package struct DeclarationRequest: PayloadStruct {
 }
 
 package struct DeclarationView: PayloadStruct {
-    /// What was done to a job.
     package enum Action: String, WireEnum { case create, update, pause, unchanged, refused }
 
     package struct Outcome: PayloadStruct {

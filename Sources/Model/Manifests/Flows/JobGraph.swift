@@ -101,6 +101,7 @@ package struct JobGraph: Sendable {
             let runs = job.spec.flow.after.allSatisfy { other, required in
                 required.isMet(by: succeeded.contains(other) ? .succeeded : .skipped)
             }
+            // A job that runs counts as succeeded for the jobs after it.
             return runs && succeeded.insert(name).inserted
         }
     }

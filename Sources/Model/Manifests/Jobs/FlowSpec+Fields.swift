@@ -11,8 +11,9 @@ extension FlowSpec: Document {
     /// The fields, each with the conditions under which it has an effect.
     ///
     /// `honored` names the kinds of start and task that use a field, and `adjusted` changes these
-    /// for a given job. Setting the field in another job causes a warning, or the error that
-    /// `rejectedElsewhere` returns. A follower is a job that its upstream jobs start.
+    /// (`$1`) for a given job (`$0`); with empty `starts`, the field has no effect. Setting it in a
+    /// job that does not use it causes a warning, or the error that `rejectedElsewhere` returns. A
+    /// follower is a job that its upstream jobs start.
     static let rows: [ScopedField<Self>] = [
         Field(
             "after",

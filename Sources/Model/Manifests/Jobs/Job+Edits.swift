@@ -15,8 +15,9 @@ extension Job {
             && newSpec.rules == spec.rules
         if !isSameSchedule { job.closeEra(until: time, isPaused: job.pause != nil) }
         if newSpec.rules.jitter != spec.rules.jitter, let last = job.eras.indices.last {
-            job.eras[last].keepsDelay = true
+            job.eras[last].keepsDelay = true  // Its times keep the delays of the old jitter.
         }
+        // Forget the times that were decided ahead once they are too old to be caught up.
         let window = max(spec.catchUpWindow, newSpec.catchUpWindow)
         job.decidedAhead.removeAll { $0.through + window < time }
         job.spec = newSpec
@@ -121,7 +122,6 @@ extension Job {
         for pause in plannedPauses.filter({ $0.since <= time }).map(\.activated) {
             job = job.paused(by: pause.parts, at: pause.since)
         }
-        // An expired pause ends as of its own end time, not that of the edit that notices it.
         guard let end = job.pause?.until, end <= time else { return job }
         job.closeEra(until: end, isPaused: true)
         job.pause = nil

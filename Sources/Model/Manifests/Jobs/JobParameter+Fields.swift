@@ -46,6 +46,7 @@ extension JobParameter: Document {
         ),
     ])
     .checked { parameter, members in
+        // The default must be a valid value itself; reading it reports any error.
         guard let value = members[\.defaultValue], value.scalarText != nil else { return }
         _ = parameter.values.read(value, members.location(of: \.defaultValue))
     }
@@ -113,7 +114,7 @@ extension Format<[String: JobParameter]> {
 }
 
 extension Format<[String: String]> {
-    /// The values of the `declared` parameters; `nil` accepts any name, for already validated data.
+    /// Values of the `declared` parameters; `nil` accepts any name, as the laxest type, multiline.
     static func parameterValues(declared: [String: JobParameter]?) -> Self {
         let value = Shape.oneOf([Format<String>.anyScalar.shape, .null])
         return Self(.map(of: value, count: Limits.jobParameters)) { value, location in
@@ -121,6 +122,7 @@ extension Format<[String: String]> {
                 guard location.members(of: value, known: known) != nil else { return nil }
             }
             var values: [String: String] = [:]
+            // A null counts as omitted. Once the error limit is exceeded, the rest is skipped.
             for (name, member) in location.sortedMembers(of: value) ?? []
             where member != .null && location.context.collectsErrors {
                 let parameter = declared?[name] ?? modified(JobParameter()) { $0.kind = .multiline }

@@ -19,6 +19,7 @@ extension RetryPolicy: Document {
                 exactly this long.
                 """
         )
+        // This sets the default of `backoff_limit`, which is decoded next and may override it.
         .then { policy, _ in policy.backoffLimit = policy.defaultBackoffLimit },
         Field(
             "backoff_limit",
@@ -34,7 +35,7 @@ extension RetryPolicy: Document {
         },
     ])
 
-    /// The mapping, or `limit` alone.
+    /// Accepts the mapping, or a number that stands for `limit`, as in `retries: 3`.
     package static let format = table.format.or(count) {
         $0.object == nil
     } expand: { limit in

@@ -202,6 +202,7 @@ extension JobSpec: Document {
             example: "allow(3)"
         )
         .known(as: "concurrency")
+        // The default, `forbid`, is written only if the user chose it for a job with timers.
         .encoded { $0.overlap != .forbid || $0.forbidsOverlapOfTimers }
         .honored(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
         .adjusted(

@@ -130,6 +130,7 @@ extension JobSpec {
         if placeholder.isInString {
             return placeholder.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
         }
+        // Outside a string, free text is risky if it can be a bare word or add JSON members.
         if isFreeText {
             return parameter?.patternAdmits(anyOf: ["a", "1,2", #"1,"a":2"#, #""a","b""#]) == true
                 ? Reasons.warnings.textInJSON(field, name, escaped) : nil
@@ -143,7 +144,7 @@ extension JobSpec {
 extension JobParameter {
     /// Whether one of `samples` matches the parameter's pattern, or there is no pattern.
     fileprivate func patternAdmits(anyOf samples: [String]) -> Bool {
-        let text = modified(Self()) { $0.pattern = pattern }
+        let text = modified(Self()) { $0.pattern = pattern }  // Has no other constraint.
         return samples.contains { text.advice(on: $0) == nil }
     }
 }

@@ -58,7 +58,7 @@ package enum OutlineCodec {
     ) -> Bool {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
-        var kind = TaskKind.shell
+        var kind = TaskKind.shell  // Stands for every task but a container, a Pod or a worker.
         var stub = placeholderCommand
         let isValid = scanner.forEachField { key, scanner in
             if key == TaskKind.container.rawValue {

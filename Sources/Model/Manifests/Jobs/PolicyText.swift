@@ -12,7 +12,6 @@ private func argument(of word: String, in text: String, range: ClosedRange<Int>)
 }
 
 extension OverlapPolicy {
-    /// The policy as it is written in a manifest.
     package var text: String {
         switch self {
         case .forbid: "forbid"
@@ -25,7 +24,6 @@ extension OverlapPolicy {
 }
 
 extension MisfirePolicy {
-    /// The policy as it is written in a manifest.
     package var text: String {
         switch self {
         case .latest: "latest"

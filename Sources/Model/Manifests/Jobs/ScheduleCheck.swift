@@ -68,8 +68,8 @@ enum ScheduleCheck {
         let bounds = spec.rules.bounds
         guard !bounds.isUnbounded, let text = spec.schedule else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
-        // Times that depend on a hashed `H` field or on a calendar are not known here.
-        // A schedule that is due every second then checks the bounds alone.
+        // Use the first text that parses. The times of a schedule with `H` or a calendar shift
+        // are not known here, so `@every 1s` stands in for it and only the bounds are checked.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }

@@ -4,7 +4,6 @@ internal import CronEval
 internal import Fields
 internal import Vocabulary
 
-/// The decoded value of a job's `schedule` field.
 struct ScheduleList: Sendable {
     /// `{cron: …, parameters: {…}}`; an entry of the list may also be its text alone.
     struct Entry: Sendable {
@@ -28,6 +27,7 @@ struct ScheduleList: Sendable {
     /// Decodes the parameter values of each entry, once the job's parameters are known.
     static func readParameters(_ spec: inout JobSpec, _ members: MappingMembers<JobSpec>) {
         guard let items = members[JobSpec.scheduleField]?.array else {
+            // A string sets no parameters; if it holds several schedules, each gets an empty set.
             let texts = spec.schedule.map(Schedule.alternatives) ?? []
             spec.flow.scheduleParameters = texts.count > 1 ? texts.map { _ in [:] } : []
             return
@@ -44,7 +44,7 @@ struct ScheduleList: Sendable {
             {
                 parameters = values.read(given, location[name]) ?? [:]
             }
-            // A sentence may stand for several schedules.
+            // An entry in words may expand to several schedules, each of which gets its parameters.
             let cron = Entry.text(of: item).flatMap { text in
                 ifValid { try ScheduleSentence.cron(of: text) }
             }

@@ -68,7 +68,7 @@ extension HookSpec: Document {
             "header",
             \.header,
             .parsed(.scalar(bytes: HookSelector.byteLimit), advice: "the name of a header") {
-                HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }
+                HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }  // No JSON pointers.
             },
             help:
                 "With `token`: the header that carries the token. By default, `Authorization: "
@@ -184,7 +184,7 @@ extension JobSpec {
             spec.timers != nil && spec.overlap == .forbid && members.has(\.overlap)
     }
 
-    /// Reports timer placeholders that cannot be expanded, and errors in the webhook.
+    /// Reports webhook errors, and timer placeholders without timers or in a command or in SQL.
     static func checkTimers(_ spec: Self, _ members: MappingMembers<Self>) {
         guard !members.location.context.isStored else { return }
         let location = members.location[spec.task.kind.rawValue]

@@ -180,10 +180,10 @@ struct Clause {
         let unit = period?.unit ?? .day
         guard let days else {
             if unit == .day, months == nil || period != nil || interval != nil {
-                return .weekdays(Set(1...7))
+                return .weekdays(Set(1...7))  // Every day; "in June at 9" is refused below.
             }
             guard unit != .day, interval == nil else { throw .unclearDays }
-            return unit == .week ? .weekdays([1]) : .dates(["1"])
+            return unit == .week ? .weekdays([1]) : .dates(["1"])  // Monday, or the first day.
         }
         let isWeekly = if case .weekdays = days { true } else { false }
         // A period in weeks needs weekdays, and a longer one days of the month.

@@ -6,6 +6,7 @@ internal import Vocabulary
 enum PhraseReader {
     static func phrases(in sentence: String) throws(ScheduleSentence.ParseError) -> [Phrase] {
         var words = SentenceWords(sentence)
+        // The first rule that matches wins; one that returns `nil` consumes no words.
         let rules: [(inout SentenceWords) -> [Phrase]?] = [
             { $0.separator() }, { $0.minutesPast() }, { $0.alternating() }, { $0.countedDays() },
             { $0.every() }, { $0.exception() }, { $0.monthsAndDay() }, { $0.window() },
@@ -93,7 +94,7 @@ extension SentenceWords {
                     ["", "at", ",", "every"].contains(words.next) ? $0 : nil
                 }
             }
-        // In "December 20-23", the numbers are not hours.
+        // Refuse "December 20-23", whose numbers would otherwise be read as hours.
         let after = Array(rest.drop(while: ["from", "between", ","].contains).prefix(2))
         if after.count == 2, Int(after[0]) != nil, ["to", "and"].contains(after[1]) { return nil }
         return [.months(months)] + (date.map { [.days(.dates(["\($0)"]))] } ?? [])
@@ -193,9 +194,9 @@ extension SentenceWords {
         let isAfterEvery = accept("every")
         let half = partOfDay()
         let isDaily = isAfterEvery && half != nil
-        var wordsLeftAfterLastTime = 0
+        var wordsLeftAfterLastTime = 0  // Shows whether `list` has consumed a separator since.
         let times = list { words -> [ClockTime]? in
-            // In "at 9 15", the second number is not an hour.
+            // A bare number is an hour only after "at" or a separator, so not the 15 in "at 9 15".
             let hasOwnAt = words.accept("at")
             let followsSeparator = words.rest.count < wordsLeftAfterLastTime
             guard var time = words.time(in: half, mayBeBare: hasOwnAt || followsSeparator) else {
@@ -266,7 +267,7 @@ extension SentenceWords {
             half: own ?? half,
             hasLeadingZero: parts[0].hasPrefix("0")
         )
-        // In "every night at 2am", the time is past midnight, so it keeps the period `night`.
+        // A time before 5am, as in "every night at 2am", is past midnight and so keeps `night`.
         if own == .am, half == .night, hour % 12 < 5 { time.half = .night }
         guard mayBeBare || parts.count == 2 || time.half != nil, time.half != .am || hour <= 12
         else { return nil }

@@ -165,8 +165,8 @@ struct SentenceWords {
         .replacing(/(凌晨|早上|上午|下午|晚上)? *([0-9]+) *[点：:] *(半|[0-9]*) *分?/) { match in
             let (_, half, hour, minute) = match.output
             let digits = minute == "半" ? "30" : "00".dropFirst(minute.count) + minute
-            // In Chinese the part of the day precedes its time. If the first time has none, a
-            // leading zero keeps a later one from applying to it.
+            // In Chinese the part of the day precedes its time. If the first time has none, it gets
+            // a leading zero, so that a later time's "pm" is not applied to it as well.
             let isFirst =
                 half == nil && hour.count == 1
                 && !match.0.base[..<match.range.lowerBound].contains(where: "点：:".contains)

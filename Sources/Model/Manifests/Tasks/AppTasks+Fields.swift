@@ -101,7 +101,7 @@ extension ExecutorTask: Document {
 extension FieldTable {
     /// Builds a table with the required fields `app` and `handler`, followed by `others`.
     ///
-    /// The `others` are decoded only if both required fields could be decoded.
+    /// `handler` is decoded only if `app` could be, and the `others` only if both could be.
     fileprivate static func ofHandler(
         app: Field<Owner>.Path<String>,
         handler: Field<Owner>.Path<String>,

@@ -200,7 +200,6 @@ extension HTTPFiles: Document {
     ])
 }
 
-/// The manifest form of ``HTTPCredentials``.
 private struct CredentialsDocument: Document {
     var user: String?
     var password: String?
@@ -208,6 +207,7 @@ private struct CredentialsDocument: Document {
 
     static let blank = Self()
 
+    /// An invalid combination of fields is reported once, and the fields are then not decoded.
     static let table = FieldTable<Self>(fields.map { $0.read(if: isBasicOrBearer) })
         .checked { _, members in
             if !isBasicOrBearer(members) {
@@ -268,6 +268,7 @@ extension Format<String> {
     fileprivate static var url: Self {
         text(bytes: Limits.urlBytes)
             .only("a URL such as https://example.org/hook, percent-encoded") { url in
+                // A space is allowed only next to the braces of a placeholder, as in `{{ run }}`.
                 let hasSpace = url.utf8.contains(UInt8(ascii: " "))
                 let withoutPadding =
                     hasSpace ? url.replacing(" }}", with: "}}").replacing("{{ ", with: "{{") : url
@@ -294,8 +295,8 @@ extension Format<String> {
 
     /// Returns the URL's authority, or `nil` unless its scheme is HTTP or HTTPS.
     ///
-    /// A leading secret stands for both. Only a path or a query may follow it, since anything else
-    /// could change the host.
+    /// A leading `{{secret.NAME}}` supplies the scheme and authority, and yields `NAME`. Only a
+    /// path or a query may follow it, since anything else could change the host.
     private static func authority(of url: String) -> Substring? {
         if url.hasPrefix("{{") {
             return url.prefixMatch(of: /\{\{ *secret\.([\w.-]+) *\}\}(?:$|[\/?])/)?.1

@@ -157,6 +157,6 @@ extension Format<[Int]> {
         exitCodes.inspected { value, location in
             if value == [] { location.report(Reasons.tasks.noSuccessfulExit()) }
         }
-        .mapped({ $0 == [0] ? [] : $0 }, back: \.self)
+        .mapped({ $0 == [0] ? [] : $0 }, back: \.self)  // An empty list stands for the default.
     }
 }

@@ -6,6 +6,7 @@ package import Vocabulary
 extension SQLTask: Document {
     package static let blank = Self(connection: "", statement: "")
 
+    /// The fields; a task has exactly one of the alternatives `statement` and `outbox`.
     package static let table = FieldTable<Self>(statementFields, executionFields)
         .choosing(for: "SQL task") {
             $0.report(\.statement, Reasons.validation.fieldMissing(statementAdvice))

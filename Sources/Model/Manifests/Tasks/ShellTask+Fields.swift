@@ -121,6 +121,7 @@ extension ShellTask: Document {
         )
         .encoded { $0.statesLeftovers }
         .then { task, members in
+            // `end` is also the default, so record whether it was written out.
             task.endsLeftoversOnPurpose = task.leftovers == .end && members.has(\.leftovers)
         },
         skipField(\.skipCodes),

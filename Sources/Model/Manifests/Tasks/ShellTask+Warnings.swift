@@ -20,7 +20,7 @@ extension JobSpec {
     /// Warnings that the shell may hide a failure; that is often intended, so only saves show them.
     package var shellWarnings: [Reason] {
         guard let started = task.shellTask?.effective else { return [] }
-        // If `command` has a `#!` line for a shell, the runner splits that line's arguments.
+        // No warning is needed for a shell's `#!` line in `command`: the runner splits its words.
         let isSplit = task.shellTask?.script == nil && started.isRunByShell
         return (isSplit ? [] : started.shebangWarnings) + started.hiddenFailureWarnings
     }
@@ -28,6 +28,7 @@ extension JobSpec {
     /// The shell that runs the job's command, if its `#!` line names a different program.
     var shellOverridingShebang: String? {
         var started = task.shellTask?.effective
+        // A container's `SHELL -c COMMAND` is checked like a shell task.
         if let container = task.containerTask, container.commandLine.count == 3,
             container.commandLine[1] == "-c"
         {
@@ -42,7 +43,7 @@ extension ShellTask {
     /// The first part of a variable's `value` that a shell would expand, such as `$HOME`.
     package static func unexpandedText(in value: String) -> String? {
         guard value.contains("$") || value.hasPrefix("~/") else { return nil }
-        // Lower-case names are left out, since hashes contain them by chance.
+        // Matches `${name}`, `$(`, `$NAME` or a leading `~`, but no `$name`, which hashes contain.
         return value.firstMatch(of: /\$(?:\{\w+\}|\(|[A-Z_][A-Z0-9_]*(?![a-z]))|^~/).map {
             String($0.0)
         }

@@ -55,7 +55,7 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     package func omitting(_ exit: ExitStatus?) -> Self? {
         if let (first, note) = splittingNote {
             let rest = first.omitting(exit)
-            return rest == first ? self : rest?.adding(note: note) ?? note
+            return rest == first ? self : rest?.adding(note: note) ?? note  // Notes always stay.
         }
         guard code == Reasons.endings.exited.code, case .code(let status) = exit else {
             return omitting(exit: exit?.description)

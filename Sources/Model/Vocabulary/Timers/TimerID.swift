@@ -100,7 +100,7 @@ package struct ClaimNonce: Hashable, Sendable {
     package init(_ number: UInt64) { rawValue = number & (1 << 30 - 1) }
 
     package init?(of run: RunID) {
-        guard let number = run.number(in: 20..<26) else { return nil }
+        guard let number = run.number(in: 20..<26) else { return nil }  // 6 digits of 5 bits.
         rawValue = number
     }
 }

@@ -95,6 +95,7 @@ extension JobSpec {
 
     /// Whether a timer's payload would reach its task.
     package var takesPayload: Bool {
+        // A payload becomes the input or body of a task that has none of its own.
         let isTaken =
             switch task {
             case .shell, .container: task.process?.input == nil
@@ -130,6 +131,7 @@ extension String {
 
     /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
+        // Only timer variables are parsed as placeholders, so any placeholder is one of them.
         TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain
             == false
     }

@@ -99,7 +99,7 @@ final class EtcdGateway: Sendable {
                 if !isVerified { try await verify(endpoint) }
                 return try await request(endpoint, path, body, read)
             } catch {
-                failure = effect == .none ? error.asReadError : error
+                failure = effect == .none ? error.asReadError : error  // A read may be repeated.
                 // A restart invalidates all tokens, and some etcd builds then drop the connection
                 // instead of reporting an invalid token.
                 if case .lost(let why) = error, settings.user != nil {

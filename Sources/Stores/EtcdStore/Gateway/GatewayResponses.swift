@@ -27,7 +27,6 @@ struct RangeResponse: Equatable, Sendable {
     var count: Int64 = 0
 }
 
-/// The result of one operation in a transaction.
 enum OperationResponse: Equatable, Sendable {
     case put
     case deleted(Int64)
@@ -48,7 +47,6 @@ struct TransactionResponse: Equatable, Sendable {
     }
 }
 
-/// One response in a watch stream.
 struct WatchResponse: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// The compaction revision if the requested history is gone; otherwise 0.

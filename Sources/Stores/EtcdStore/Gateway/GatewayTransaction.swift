@@ -86,7 +86,6 @@ enum KeyCondition: Equatable, Sendable {
     static func isAbsent(_ key: EtcdKey) -> Self { .modified(key, at: 0) }
 }
 
-/// One step of a transaction.
 enum KeyOperation: Equatable, Sendable {
     case put(EtcdKey, [UInt8], lease: Int64 = 0)
     /// Writes a key's own value once more, which raises its version.

@@ -93,7 +93,7 @@ extension GatewayWriter {
             write("{\"target\":\"VERSION\",\"key\":", data: key.bytes)
             write(",\"version\":", number: version)
         case .isEmpty(let range):
-            // A condition on a range holds if it holds for every key in it.
+            // The condition must hold for every key in the range, but holds for no existing key.
             write("{\"target\":\"CREATE\",\"create_revision\":\"0\",\"key\":", boundsOf: range)
         }
         write("}")
@@ -125,7 +125,7 @@ extension GatewayWriter {
             write("}")
             return
         }
-        write("}}")
+        write("}}")  // This closes the request and the operation around it.
     }
 
     private mutating func write(_ label: StaticString, boundsOf range: KeyRange) {

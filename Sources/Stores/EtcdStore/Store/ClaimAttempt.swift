@@ -29,7 +29,7 @@ struct ClaimBatches {
         let batches = max(1, (total + most - 1) / most)
         let jobsPerBatch = (total + batches - 1) / batches
         for (index, item) in items.enumerated() {
-            let more = item.runIDs.count + 1
+            let more = item.runIDs.count + 1  // The item itself counts as one run.
             let jobsWithItem = jobs.count + (jobs.contains(item.job) ? 0 : 1)
             if index > start, jobsWithItem > jobsPerBatch || runs + more > Self.runs {
                 ranges.append(start..<index)

@@ -78,7 +78,7 @@ extension EtcdLeaseStore {
     /// Reads, decides and writes the claim, repeating on conflicts until each item has an outcome.
     private func decide(_ attempt: inout ClaimAttempt) async throws(StoreError) {
         let id = attempt.id
-        var isCached = true
+        var isCached = true  // The first pass tries the cache; all later ones read from etcd.
         return try await withTurn("claim \(id)") { turn throws(StoreError) in
             while true {
                 let dedupKeys = requestKeys(attempt.id)
@@ -99,7 +99,7 @@ extension EtcdLeaseStore {
                     continue
                 }
                 guard decided.contains(where: \.isWon) else {
-                    attempt.settle(decided) { _ in true }
+                    attempt.settle(decided) { _ in true }  // Nothing is won, so nothing is written.
                     return
                 }
                 try await write(&attempt, slice, model, decided, dedupKeys, in: &turn)
@@ -121,8 +121,7 @@ extension EtcdLeaseStore {
         }
         let decision = try await decide(on: &slice, claim)
         guard slice.isInFlow, !slice.model.runningByTenant.isEmpty else { return decision }
-        // Reread the quotas: one read long before the write would always conflict with the tenant's
-        // plain jobs.
+        // Reread the quotas just before the write, or a tenant's plain jobs would always conflict.
         let quotas = try await read([quotaRange])
         try await loadQuotas(quotas.responses[0], at: quotas.revision, into: &slice)
         return try await decide(on: &slice, claim)
@@ -157,7 +156,7 @@ extension EtcdLeaseStore {
         let widthWithCalendars =
             calendars.all.count + slice.storedJobs.count + Self.jobWidth + Self.sharedWidth
         if !slice.isInFlow, widthWithCalendars <= EtcdTransaction.width {
-            // Jobs usually share a calendar, so check it once; an edit then retries all of them.
+            // If they fit, check the calendars once for all jobs; an edit then retries every job.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
         } else {
             for index in jobs.indices {
@@ -240,6 +239,7 @@ extension EtcdLeaseStore {
         let kept = try recordedResult(dedupKeys, reading.responses[2..<4], in: &slice)
         try add(jobs, Array(reading.responses[5...]), in: &slice)
         try await loadQuotas(reading.responses[4], at: reading.revision, into: &slice)
+        // A deduplication record means that an earlier attempt may have created the runs.
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, into: &slice)
         // Recover only before the first write; afterwards the record is this call's own.

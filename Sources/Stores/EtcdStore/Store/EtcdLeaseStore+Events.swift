@@ -84,7 +84,7 @@ extension EtcdLeaseStore {
         case .states(let states):
             return Array(try await batches(states, in: position.epoch).prefix(limit))
         case .compacted(let compactedAt):
-            // After an idle period, the compacted history may have held no events.
+            // No event is lost if no event key was written between `position` and the compaction.
             let then = try await read([.all(under: keys.events, .keysOnly)], at: compactedAt)
             guard compactedAt > position.commit,
                 then.responses[0].entries.allSatisfy({ $0.modified <= position.commit })

@@ -56,6 +56,7 @@ extension EtcdLeaseStore {
                 }
                 isCached = false
                 // Cached data may be stale, so use it only for outcomes that the write verifies.
+                // For any others, read etcd and decide again.
                 if cached != nil, !endsAll || slice.movesPulses(model) { continue }
                 let failed = try await write(slice, model, .eachJob, in: &turn)
                 for (index, outcome) in zip(open, decided) {
@@ -168,6 +169,7 @@ extension EtcdLeaseStore {
                 ])
                 try decoding("session \(session)") {
                     try slice.add(session: session, living.responses[0].entries.first)
+                    // A live session that names itself as `dead` keeps its live entry.
                     if session != dead || slice.sessions[dead] == nil {
                         try slice.add(session: dead, living.responses[1].entries.first)
                     }
@@ -245,6 +247,7 @@ extension EtcdLeaseStore {
                     isOurs = isOurs || end.nonce == nonce
                     guard isOurs, !slice.model.openRuns.isEmpty else { return }
                 }
+                // The model closes runs only for a live session, so every batch shows it as live.
                 slice.add(session: session, modified(value) { $0.end = nil }, beat: entry.beat)
                 let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.closeSession(session, at: gateway.clock)

@@ -61,7 +61,7 @@ extension EtcdLeaseStore {
         let unrecorded = request?.keys.map(slice.unchanged) ?? []
         let record = request.map { [KeyOperation.put($0.keys[0], $0.outcome.bytes)] } ?? []
         let failed = try await write(slice, model, .whole, if: unrecorded, with: record, in: &turn)
-        if failed != [] { try await wait(for: &turn) }  // `nil` means that nothing was written.
+        if failed != [] { try await wait(for: &turn) }  // Only `[]`, not `nil`, is success.
         return failed == []
     }
 
@@ -89,6 +89,8 @@ extension EtcdLeaseStore {
     }
 
     /// Loads `facts`, the records that the rules found missing, usually in two round trips.
+    ///
+    /// With `hasStarts`, `slice` already has all pending starts, so they are not read again.
     private func load(
         _ facts: Set<FlowDataKey>,
         hasStarts: Bool = false,
@@ -177,7 +179,7 @@ extension EtcdLeaseStore {
                 lost.formUnion(write.group.jobs)
             }
         }
-        guard !writes.isEmpty || all.isEmpty else { return nil }
+        guard !writes.isEmpty || all.isEmpty else { return nil }  // Every group must wait.
         var transaction = transaction
         transaction.success += EtcdTransaction.grouped(others, width: 16)
         transaction.add(writes, keys)

@@ -140,7 +140,7 @@ extension EtcdLeaseStore {
             try await load(jobs: [uid], into: &slice)
             try await load(runs: openRuns(of: uid, in: slice), into: &slice)
             if slice.hasWaiting(uid) { try await load(allWaitingFor: uid, into: &slice) }
-            // The upcoming epoch determines where fencing tokens continue.
+            // `epoch` is the old one; the model adds 1, and derives the next fencing token from it.
             slice.model.epoch = epoch
             var model = slice.model
             _ = model.acceptHistory(at: now)

@@ -59,7 +59,7 @@ extension EtcdLeaseStore {
             pagesLeft -= 1
             return pagesLeft > 0
         }
-        if pagesLeft > 0 { update.state.resumeKey = [] }
+        if pagesLeft > 0 { update.state.resumeKey = [] }  // No runs are left: it is complete.
     }
 
     /// Whether less than half of etcd's storage quota is in use.
@@ -83,6 +83,7 @@ extension EtcdLeaseStore {
         func jobs(of runs: [RunRecord]) -> [EtcdKey] {
             runs.map { keys.failingJob($0.key.job, in: $0.name.tenant) }
         }
+        // The index also lists jobs whose newest closed run failed, so recheck these runs' jobs.
         let closed = (old + new).filter { !$0.state.isOpen }
         let failures = try await lastFailures(of: Set(closed.map(\.key.job)), at: revision)
         let wanted = entries(of: new).union(jobs(of: failures))

@@ -14,6 +14,7 @@ extension EtcdLeaseStore {
     package func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
     {
         try await ready()
+        // `after` is exclusive, and appending a NUL byte gives the first key beyond it.
         let (start, end) = (keys.ledger(range.after + "\0"), keys.ledger(range.before))
         guard limit > 0, start < end else { return [] }
         return try await read([KeyRange(start: start, end: end.bytes, limit: bounded(limit))])
@@ -28,7 +29,7 @@ extension EtcdLeaseStore {
             while true {
                 var slice = slice()
                 var model = slice.model
-                model.countWrite()
+                model.countWrite()  // Without a change, the next call would drop the writes.
                 try await post(writes, &slice, &model)
                 if try await write(slice, model, .whole, in: &turn) != nil { return }
                 try await wait(for: &turn)  // Another writer came first, so try again.
@@ -104,7 +105,7 @@ extension EtcdSlice {
     /// The conditions that each tenant still has no quota, or has started nothing since the read.
     var quotaConditions: [KeyCondition] {
         model.tenants.sorted().map { tenant in
-            let isLimited = model.runningByTenant[tenant] != nil
+            let isLimited = model.runningByTenant[tenant] != nil  // Counted only under a quota.
             return unchanged(
                 keys.ledger(isLimited ? StartWindow.key(tenant) : RunQuota.key(tenant))
             )

@@ -9,8 +9,7 @@ extension EtcdLeaseStore {
     /// The most jobs that a commit checks for concurrent changes to their cursors (run state).
     ///
     /// A larger commit checks only the job list's head and the jobs that it renames or recreates.
-    /// It may thus miss a new pending start, so it always raises the counter that signals pending
-    /// starts.
+    /// It may thus miss a new pending start, so it always raises the counter that signals them.
     private static let comparedJobs = 90
     /// The fewest operations that a commit's conditions must leave for its nested writes.
     private static let smallestWidth = 16
@@ -221,13 +220,13 @@ extension EtcdSlice {
     fileprivate func isRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
         guard let name = storedJobs[uid]?.policy?.name else { return false }
         return delta.cursors.put.contains {
+            // Either this job has a new name, or another live job has its former name.
             $0.key == uid ? $0.value.name != name : $0.value.name == name && !$0.value.isDeleted
         }
     }
 
-    /// Returns a commit's writes for its jobs: their policies (settings that claims check), the
-    /// cursors of new jobs, the skips of restored ones, and the removal of deleted jobs' waiting
-    /// starts.
+    /// Returns a commit's writes for its jobs: their policies (settings that claims check), new
+    /// jobs' cursors, restored jobs' skips, and the removal of deleted jobs' waiting starts.
     func policyWrites(_ delta: StoreDelta) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {

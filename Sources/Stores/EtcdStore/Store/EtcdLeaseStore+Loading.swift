@@ -81,7 +81,6 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Adds the store's counters of pending starts and kills to `slice`.
     func add(counters response: RangeResponse, in slice: inout EtcdSlice) throws(StoreError) {
         try decoding("the counters") { try slice.add(counters: response) }
     }

@@ -152,9 +152,9 @@ extension EtcdLeaseStore {
             slice.revision = try await loadAllWaiting(into: &slice)
         }
         let (all, limit) = (slice.model.pendingStarts(filter, limit: .max), bounded(limit))
-        var live: [PendingStart] = []
+        var live: [PendingStart] = []  // Filled beyond `limit`, to tell whether there are more.
         for page in all.pendingStarts.slices(ofAtMost: limit + 1) where live.count <= limit {
-            // A race with the deletion of a job may have left one of its pending starts behind.
+            // Omit the starts that a race with their job's deletion may have left behind.
             let unread = Set(page.map(\.key.job)).filter { slice.model.jobs[$0] == nil }
             try await load(jobs: unread.sorted(), into: &slice)
             live += page.filter { slice.model.jobs[$0.key.job]?.cursor.isDeleted != true }

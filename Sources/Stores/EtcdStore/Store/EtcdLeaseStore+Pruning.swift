@@ -188,7 +188,8 @@ extension EtcdLeaseStore {
             let slice = try await readHead()
             var head = slice.head
             let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
-            guard first > 0 else { return 0 }  // `first` is the newest commit to delete.
+            guard first > 0 else { return 0 }  // Commits up to and including `first` are deleted.
+            // Record the new bound in the head first, and only then delete the commits up to it.
             if UInt64(first) > head.prunedThrough {
                 head.prunedThrough = UInt64(first)
                 let isUnchanged = slice.unchanged(keys.head)

@@ -32,10 +32,12 @@ extension EtcdLeaseStore {
         try await pages(under: keys.runs, from: start, size: size) { entries in
             let runs = try entries.map(runRecord)
             found += runs.filter(filter.matches)
+            // Ids descend, so no run after one below `lowest` is recent enough to match.
             guard found.count < limit, runs.allSatisfy({ $0.id.text >= lowest }) else {
                 return false
             }
-            // The newest page often suffices, and is quicker to read than etcd's history.
+            // The newest page often suffices, and is quicker to read than etcd's history, so an
+            // index is tried only once, after a full first page.
             defer { isFirstPage = false }
             guard isFirstPage, runs.count == size,
                 let indexed = try await indexedRuns(filter, limit)
@@ -200,7 +202,6 @@ extension EtcdLeaseStore {
         return id.text >= lowest || summary.finishedAt >= time
     }
 
-    /// Decodes the run ID in an entry of the index of closed runs.
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
         try decoding("the index of closed runs") {
             try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)

@@ -59,7 +59,7 @@ extension EtcdLeaseStore {
             guard case .states(let entries) = history else { return nil }
             for entry in entries where entry.modified > seen && entry.key != keys.runIndexState {
                 let id = try runID(entry, under: keys.runs)
-                // A deletion has neither a version nor a revision of creation.
+                // For a deletion, `version` and `created` are 0, so it also counts as `replaced`.
                 if entry.version == 0, let run = changes.written[id] {
                     changes.shortLived.append(run)
                 }

@@ -52,7 +52,6 @@ extension EtcdLeaseStore {
         return [.put(key, value.bytes), .put(keys.node(value.node.name), hexID)]
     }
 
-    /// Encodes `count` as the value of the key that counts sessions.
     func countBytes(_ count: Int64) -> [UInt8] { modified(ByteWriter()) { $0.put(count) }.bytes }
 
     func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
@@ -69,7 +68,8 @@ extension EtcdLeaseStore {
         at revision: Int64
     ) async throws(StoreError) -> (SessionView, SessionValue)? {
         let id = try decoding("the session of \(name.key)") {
-            let text = "/" + String(decoding: name.value, as: UTF8.self)  // Parsed as a key.
+            // The value is the last part of the session's key, so it is parsed as a key.
+            let text = "/" + String(decoding: name.value, as: UTF8.self)
             return SessionID(try keys.lastNumber(EtcdKey(text)))
         }
         let reading = try await read(

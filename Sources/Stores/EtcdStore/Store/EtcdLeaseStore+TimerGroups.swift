@@ -100,6 +100,7 @@ extension EtcdLeaseStore {
             steps.append(.put(keys.entry(entry), value.bytes))
         }
         let changed = delta.groupTurns.removed + delta.groupTurns.put.map(\.key)
+        // Move each group's key in the queue of turns, and always write or delete its own key.
         for group in Set((removed + added).map(\.group) + changed).sorted() {
             let (old, new) = (before.groupTurns[group], after.groupTurns[group])
             if let old, old != new { steps.append(.delete(keys.turn(of: group, at: old))) }
@@ -115,7 +116,7 @@ extension EtcdLeaseStore {
 }
 
 extension TimerOrder {
-    /// The order with a claim in groups reduced to `limit`, so that it looks at no more of them.
+    /// Returns a copy that claims at most `limit` timers, if this is a claim of grouped timers.
     func limitingGroups(to limit: Int) -> Self {
         guard var claim, claim.groupLimit != nil else { return self }
         claim.limit = min(claim.limit, limit)

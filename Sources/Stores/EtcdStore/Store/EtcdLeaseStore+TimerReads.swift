@@ -28,6 +28,7 @@ extension EtcdLeaseStore {
         case .page(let job, let state, let after, let limit):
             guard limit > 0 else { return TimerPage([], isCut: false) }
             let page = try await read(
+                // Waiting timers are in two queues. Each is read from just past `after`.
                 state.indexCodes.map { code in
                     let queue = keys.timerQueue(of: job, code)
                     let start = after.map { EtcdKey(keys.queueKey($0, in: queue).prefixEnd) }

@@ -41,7 +41,6 @@ extension KeyEntry {
 }
 
 extension TimerOrder {
-    /// The total size of the large timers that the order sets.
     var largeBytes: Int {
         guard case .change(let changes, _, _) = action else { return 0 }
         return changes.compactMap(\.data).filter(\.isLarge).reduce(0) { $0 + $1.byteCount }
@@ -82,7 +81,7 @@ struct LargeTimerSpace {
 }
 
 extension EtcdLeaseStore {
-    /// Returns `order` without capacity for new timers if it sets a large one that has no space.
+    /// Reserves space for large timers; if there is none, returns `order` with a capacity of 0.
     func limitingSpace(of order: TimerOrder) async throws(StoreError) -> TimerOrder {
         let bytes = order.largeBytes
         guard bytes > 0,

@@ -53,7 +53,7 @@ extension EtcdLeaseStore {
                     try model.execute(order, at: now)
                 }
                 try await post(writes, &slice, &model)
-                if model.counters == slice.model.counters { return outcome }
+                if model.counters == slice.model.counters { return outcome }  // Nothing changed.
                 if case .restore = order.action {
                     try await requireSpace(from: slice.model, to: model)
                 }
@@ -80,6 +80,7 @@ extension EtcdLeaseStore {
                         return outcome
                     }
                 } catch {
+                    // A claim or purge names no timers, so it can be retried with fewer.
                     guard case .tooLarge = error, order.ids.isEmpty, limit > 1 else { throw error }
                 }
                 // A smaller batch is less likely to conflict with another writer.
@@ -117,7 +118,7 @@ extension EtcdLeaseStore {
         try add([order.job], [responses[0]], in: &slice)
         slice.model.ledger[HistoryAcceptance.key] = slice.add(accepted, responses[1])?.value
         try add(counters: responses[2], in: &slice)
-        slice.model.timerFacts.number = reading.revision
+        slice.model.timerFacts.number = reading.revision  // The source of fencing tokens.
         if let claim = order.claim {
             try decoding("a session") {
                 try slice.add(session: claim.session, responses[3].entries.first)
@@ -133,6 +134,7 @@ extension EtcdLeaseStore {
             let oldest = try merged(responses[3...], of: order.job).prefix(limit)
             ids = Array(oldest).fitting(order.readBytes, size: \.bytes).map(\.id)
         }
+        // The timers that the order names were read above; those selected since are read now.
         responses =
             order.ids.isEmpty
             ? try await read(ids.map { .one(keys.timer($0)) }, at: reading.revision).responses
@@ -187,7 +189,7 @@ extension EtcdLeaseStore {
         )
     }
 
-    /// Returns the etcd writes that turn the job's timers in `before` into those in `after`.
+    /// The writes that turn `before` into `after`: timers, queue keys, and the large-timer index.
     func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {
         let delta = StoreDelta(from: before, to: after)
         let changes = delta.timers

@@ -36,7 +36,6 @@ package actor EtcdLeaseStore: LeaseStore {
     var largeTimerSpace: (space: LargeTimerSpace, until: MonotonicInstant)?
     private let renewals: EtcdRenewals
 
-    /// Creates a store that connects on its first call.
     package init(_ settings: EtcdSettings) {
         self.settings = settings
         keys = StoreKeys(prefix: settings.prefix)
@@ -159,7 +158,7 @@ package actor EtcdLeaseStore: LeaseStore {
         do throws(GatewayError) {
             return try await gateway.transact(transaction)
         } catch .noSuchKey {
-            // `assertions` touches a missing key if a condition fails, so report a failure.
+            // `EtcdTransaction.assertions` provokes this error to say that a condition failed.
             return TransactionResponse()
         } catch .full(let why) {
             let wasApplied = await wasApplied(transaction)
@@ -198,6 +197,7 @@ package actor EtcdLeaseStore: LeaseStore {
         guard let response = await ifSuccessful({ try await gateway.transact(reads) }) else {
             return true
         }
+        // It counts as applied if any key has the value that it would have written.
         return zip(puts, response.ranges).contains { put, range in
             range.entries.first?.value == put.value
         }

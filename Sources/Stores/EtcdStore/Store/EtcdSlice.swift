@@ -47,7 +47,6 @@ struct EtcdSlice {
         .modified(keys.policy(uid), at: storedJobs[uid]?.policyRevision ?? 0)
     }
 
-    /// Whether the job has pending starts waiting to be claimed.
     func hasWaiting(_ uid: UID) -> Bool { (storedJobs[uid]?.cursor?.waiting ?? 0) > 0 }
 }
 

@@ -43,7 +43,7 @@ extension EtcdSlice {
         }
         for skip in delta.skips { parts[skip.job, default: JobDelta()].skips.append(skip.skip) }
         for event in delta.events { parts[event.job, default: JobDelta()].events.append(event) }
-        let now = after.events.last?.at ?? .epoch
+        let now = after.events.last?.at ?? .epoch  // This is used only to date the events.
         return parts.sorted { $0.key < $1.key }.enumerated().map { index, part in
             var write = write(part.value, of: part.key, to: after)
             if !part.value.events.isEmpty {
@@ -109,7 +109,7 @@ extension EtcdSlice {
             return
         }
         write.opened.append(run.value)
-        let former = model.runs[id]?.record.session
+        let former = model.runs[id]?.record.session  // The session that held the run so far.
         if let former, former != record.session {
             write.operations.append(.delete(keys.open(id, by: former)))
             write.operations.append(.delete(keys.kill(id, for: former)))
@@ -126,7 +126,6 @@ extension EtcdSlice {
     }
 }
 
-/// The part of a delta that concerns one job.
 private struct JobDelta {
     var runs: [Changes<RunID, StoredRun>.Entry] = []
     var added: [StoredStart] = []

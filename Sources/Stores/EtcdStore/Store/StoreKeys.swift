@@ -63,7 +63,7 @@ struct StoreKeys: Sendable {
 
     /// Returns the name of the record stored at `key`; the inverse of ``ledger(_:)``.
     func ledgerKey(of key: EtcdKey) -> String {
-        String(decoding: key.bytes.dropFirst(prefix.count + 2), as: UTF8.self)
+        String(decoding: key.bytes.dropFirst(prefix.count + 2), as: UTF8.self)  // Skips `l/`.
     }
 
     // MARK: Jobs
@@ -142,7 +142,7 @@ struct StoreKeys: Sendable {
         EtcdKey(runs(in: list).bytes + complement(id))
     }
 
-    /// A job's runs, latest scheduled time first; a key that begins with `time`, if that is given.
+    /// The prefix of a job's runs, latest scheduled time first, or of its runs for `time` only.
     func scheduledRuns(of uid: UID, at time: Instant? = nil) -> EtcdKey {
         key("i/s/", uid.text, "/", time.map { hex(~$0.unixMilliseconds) } ?? "")
     }
@@ -201,7 +201,7 @@ struct StoreKeys: Sendable {
         let position = TimerPosition(at: time, keyHash: id.keyHash)
         return EtcdKey(queueKey(position, in: groupTurns(of: id.job)).bytes + id.key.text.utf8)
     }
-    /// A group's entries; no name has the control character that ends it here.
+    /// The prefix of a group's entries; U+0001 ends the group's name, since no name contains it.
     func entries(of id: TimerID) -> EtcdKey {
         key("z/g/", id.job.text, "/e/", id.key.text, "\u{1}")
     }
@@ -228,7 +228,7 @@ struct StoreKeys: Sendable {
 
     /// The timer that a key under ``timers(_:)`` names; all hashes have the same length.
     func timerID(_ key: EtcdKey) throws(UnreadableValue) -> TimerID {
-        let (job, rest) = try jobAndRest(key, under: timers(TimerHash(0)))
+        let (job, rest) = try jobAndRest(key, under: timers(TimerHash(0)))  // Any hash will do.
         return TimerID(TimerKey(String(decoding: rest, as: UTF8.self)), of: job)
     }
 
@@ -237,7 +237,7 @@ struct StoreKeys: Sendable {
         _ key: EtcdKey,
         of uid: UID
     ) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
-        let rest = key.bytes.dropFirst(timerQueue(of: uid, 0).bytes.count)
+        let rest = key.bytes.dropFirst(timerQueue(of: uid, 0).bytes.count)  // Any code will do.
         let time = Instant(unixMilliseconds: try firstNumber(rest))
         return (TimerID(timerKey(afterTwoNumbers: rest), of: uid), time)
     }

@@ -106,6 +106,7 @@ extension EtcdLeaseStore {
             }
             let now = SystemClock.monotonic
             if first?.key != next.key { first = (next.key, now) }
+            // A reservation that stays first for too long is presumed abandoned, and is deleted.
             let isDead =
                 first.map { $0.since.duration(to: now) > settings.reservationTimeout } == true
             steps = isDead ? [.delete(next.key)] : []

@@ -47,7 +47,7 @@ struct OpenRuns: Equatable {
             ids = nil
             return
         }
-        // Search from the end, since `id` is nearly always the newest.
+        // Insert `id` after the last smaller one, which is nearly always at the end.
         ids.insert(id, at: ids.lastIndex { $0 < id }.map { $0 + 1 } ?? 0)
         self.ids = ids
     }

@@ -46,9 +46,9 @@ package final class ActivityMonitor: Sendable {
 
     /// Calls `pass` after each `interval` until the task is cancelled, logging and counting errors.
     ///
-    /// Use a zero interval for a pass that waits for work by itself.
-    ///
-    /// With an interval of a minute or more, slow work runs for at most a twentieth of the time.
+    /// Use a zero interval for a pass that waits for work by itself. With an interval of a minute
+    /// or more, slow work runs for at most a twentieth of the time: it pauses 20 times as long as
+    /// its pass took. A failed pass is retried after at most `interval`, but not within 200 ms.
     package func loop(
         _ work: BackgroundLoop,
         every interval: Duration,

@@ -22,14 +22,12 @@ final class ContainerEngine: Sendable {
     }
 
     private struct Repair {
-        /// When the last repair finished.
-        var end: MonotonicInstant?
-        var waiting: [@Sendable () -> Void] = []
+        var end: MonotonicInstant?  // When the last repair finished.
+        var waiting: [@Sendable () -> Void] = []  // The callers of the repair in progress.
     }
 
     let cgroups: CgroupRoot?
-    /// The state of podman repairs, keyed by user.
-    private let repairs = Mutex<[String: Repair]>([:])
+    private let repairs = Mutex<[String: Repair]>([:])  // Keyed by user name.
     private let markerFolder: String
     private let loop: EventLoop
     private let log: DaemonLog

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// code. The end is reported once, and anything that may have been created is then removed.
 struct ContainerMachine: Equatable, Sendable {
     enum Step: Equatable, Sendable {
-        /// Returns the image's id and digest.
+        /// Returns the image's id and digest, as the two `fields` of the response.
         case findImage
         case pull
         case create(imageID: String)

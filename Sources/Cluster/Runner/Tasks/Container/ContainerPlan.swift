@@ -68,7 +68,6 @@ struct ContainerPlan: Sendable {
         podman("kill", "--signal=\(signal)", name)
     }
 
-    /// The timeout of `step`; `nil` for none.
     func timeout(for step: ContainerMachine.Step) -> Duration? {
         switch step {
         case .pull: task.pullTimeout
@@ -121,7 +120,7 @@ struct ContainerPlan: Sendable {
             "--env-file=/dev/stdin", "--http-proxy=false", "--pull=never", "--no-healthcheck",
             // Output with secrets in it must not reach a file or the journal.
             "--log-driver=none",
-            // The kernel ends all other processes together with the first.
+            // In a private pid namespace, the kernel ends all processes together with the first.
             "--init=\(task.hasInit)", "--pid=private", "--network=\(task.network.rawValue)",
             interactive,
         ]

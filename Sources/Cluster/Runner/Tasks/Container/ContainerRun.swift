@@ -136,12 +136,12 @@ final class ContainerRun: RunningTask {
         }
     }
 
-    /// Makes `process` the only member of the run's cgroup, so that limits exclude podman.
+    /// Leaves only `process` in the run's cgroup, and moves the other members to podman's cgroup.
     ///
-    /// It then sets the limits, with `makeFolder`. Returns the reason for a failure, or else `nil`.
+    /// `makeFolder` then sets the limits, which thus exclude podman. Returns why it failed, if so.
     private func failure(ofConfining process: Int32) -> String? {
         let members = cgroup?.processIDs ?? []
-        // The task's user can make podman report any pid, and the runner could kill any process.
+        // Verify the pid: the task's user can forge it, and the runner will send signals to it.
         guard let entry = ProcessTable.entry(of: process),
             members.contains(process) || ProcessMarker(of: process) == ProcessMarker(plan.run.text)
         else {

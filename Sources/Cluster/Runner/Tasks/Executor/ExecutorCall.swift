@@ -53,7 +53,7 @@ struct ExecutorCall: Sendable {
             case _ where shard != .whole: shard.index - 1
             case .first, .idle: 0
             case .last: all.count - 1
-            case .round: Int(grant.fence.rawValue)
+            case .round: Int(grant.fence.rawValue)  // The fence rises with each run of the job.
             case .hash: id
             }
         executors = all.indices.map { all[(first + $0) % all.count] }
@@ -66,7 +66,7 @@ struct ExecutorCall: Sendable {
             let response = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
             // `beat` is a liveness check. Accept any JSON; a refused run then gives the cause.
             if task.pick == .idle ? response.isSuccess : response.body != .null { return executor }
-            // The executor lacks `beat`, or a proxy responded in its place.
+            // A non-JSON response (no `beat` there, or a proxy) counts if no executor does better.
             if task.pick != .idle, response.status != nil {
                 fallbacks.append((executor, response.isFromExecutor))
             }

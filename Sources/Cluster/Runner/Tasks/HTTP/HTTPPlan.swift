@@ -136,6 +136,7 @@ struct HTTPPlan {
         guard !redirect.isDowngrade else {
             return "HTTP \(status) redirects from https to unencrypted http; it was not followed"
         }
+        // A 303 turns any method but HEAD into GET; a 301 or 302 does so only to a POST.
         let becomesGET = status == 303 || (status <= 302 && call.method == "POST")
         if becomesGET, call.method != "HEAD" {
             call.method = "GET"

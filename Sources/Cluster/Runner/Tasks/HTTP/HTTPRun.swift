@@ -25,7 +25,7 @@ final class HTTPRun: ProcesslessTask {
         /// The start of the response body, kept for pattern matching.
         var head: [UInt8] = []
         var bodyBytes = 0
-        /// Bytes that are on their way to the loop.
+        /// The body bytes that have been received, but not yet delivered on the event loop.
         var pending = 0
         var isPaused = false
         /// Whether a 202 has arrived and the work continues on the server.
@@ -210,7 +210,7 @@ extension HTTPRun {
                 }
                 return state.pending > Self.pendingLimit
             }
-            guard let isFull else { return }
+            guard let isFull else { return }  // The chunk was discarded.
             if isFull { flowControl.close() }
             loop.call { self.deliver(bytes) }
         }
@@ -315,7 +315,7 @@ extension HTTPRun {
     private func finish(_ ending: RunMachine.Ending, isUnsent: Bool = false) {
         guard !state.withLock({ exchange(&$0.isOver, with: true) }) else { return }
         receive(.outputClosed)
-        // Once the request is sent, the work may outlive it; only a callback confirms its end.
+        // Stopped asynchronous work may continue on its server, so it is reported as abandoned.
         if case .failed(let why) = ending, task.isAsynchronous,
             state.withLock({ $0.isEnding && $0.hasSent })
         {

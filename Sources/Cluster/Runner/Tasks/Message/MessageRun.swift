@@ -121,8 +121,9 @@ extension MessageTask {
         let names = (query?.parameters ?? []).flatMap { text in
             ifValid { try TaskTemplate(text ?? "") }?.secrets ?? []
         }
+        // `secretValues` turns each name into its key in `values`; the empty strings are dummies.
         let wanted = TaskTemplate.secretValues(Dictionary(names.map { ($0, "") }) { $1 })
-        let plain = wanted.keys.compactMap { values[$0] }  // Only the prefixed keys are needed.
+        let plain = wanted.keys.compactMap { values[$0] }
         return plain + plain.map(TaskTemplate.escapedForJSON).filter { !plain.contains($0) }
     }
 }

@@ -63,7 +63,7 @@ extension Sender {
                     group.addTask { [call] in attempt(of: await perform(call)) }
                 }
                 var attempts: [Attempt] = []
-                // A `nil` comes from the timer below, and ends the wait for the other servers.
+                // A `nil` comes from the timer that a success starts, and ends the wait.
                 for await attempt in group {
                     if let attempt { attempts.append(attempt) }
                     if attempt == nil || attempts.count == urls.count { group.cancelAll() }

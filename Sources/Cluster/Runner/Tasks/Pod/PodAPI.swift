@@ -19,8 +19,8 @@ enum PodResponse: Equatable, Sendable {
     case unanswered(String)
 
     private static let kinds = ["Pod", "PodList", "EventList", PodPermission.reviewKind]
-    /// The texts of admission failures, which precede any change and have no code of their own.
     fileprivate static let quotaFailure = "exceeded quota"
+    /// The texts of admission failures, which precede any change and have no code of their own.
     private static let admissionFailures = [
         "Internal error occurred: failed calling webhook", "admission webhook ",
         "Internal error occurred: admission plugin", "Internal error occurred: resource quota",
@@ -276,7 +276,7 @@ package final class PodAPI: Sendable {
         guard case .deferred(let message) = response,
             let found = message.firstRange(of: PodResponse.quotaFailure)
         else { return response }
-        // The text before this names the Pod, which other runs must not quote.
+        // Other runs are given this reason too, so the text before it, which names the Pod, is cut.
         let why = String(message[found.lowerBound...])
         holds.withLock { $0.hold(kind, for: Self.quotaHold, why: why, at: SystemClock.monotonic) }
         return .deferred(why)

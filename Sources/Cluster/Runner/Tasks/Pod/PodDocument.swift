@@ -27,7 +27,7 @@ struct PodDocument: Equatable, Sendable {
         var finalizers: [String] { value.items("finalizers").map { $0.string ?? "" } }
         var createdAt: Instant? { value["creationTimestamp"]?.instant }
         var deletionGrace: Duration? { value.seconds("deletionGracePeriodSeconds") }
-        /// When deletion was requested; Kubernetes itself records the end of the grace period.
+        /// When deletion was requested; `deletionTimestamp` is that time plus the grace period.
         var deletedAt: Instant? {
             value["deletionTimestamp"]?.instant.map { $0 - (deletionGrace ?? .zero) }
         }
@@ -43,9 +43,8 @@ struct PodDocument: Equatable, Sendable {
         var deadline: Duration? { value.seconds("activeDeadlineSeconds") }
         var gates: [String] { value.items("schedulingGates").map { $0.text("name") } }
         var grace: Duration { value.seconds("terminationGracePeriodSeconds") ?? .seconds(30) }
-        /// The name of its Node in Kubernetes; empty while it has none.
+        /// The name of its Node, cut to Kubernetes' limit for names; empty while it has none.
         var machine: String { value.text("nodeName").sanitized.truncated(to: 253) }
-        /// The names of the containers that have the environment variable `name`.
         func containers(withVariable name: String) -> [String] {
             value.items("containers").filter {
                 $0.items("env").contains { $0.text("name") == name }
@@ -110,7 +109,7 @@ struct PodDocument: Equatable, Sendable {
 
         var exitCode: Int32 { Int32(clamping: value.count("exitCode") ?? -1) }
         var summary: String {
-            // Kubernetes allows a termination message of 4 KiB.
+            // Kubernetes allows a termination message of 4 KiB; the rest is room for the reason.
             let text = StatusReason(value, limit: 4_200).text
             return "ended with exit \(exitCode)" + (text.isEmpty ? "" : " (\(text))")
         }

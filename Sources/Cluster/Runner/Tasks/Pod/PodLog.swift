@@ -25,11 +25,11 @@ struct PodLog {
     private var recent: ArraySlice<String> = []
     /// How many duplicate lines to expect per timestamp, until the read yields a new line.
     private var repeats: [String: Int]?
-    private var oldest = ""
+    private var oldest = ""  // The earliest time in `recent` when the current read began.
     /// Whether the current read has repeated a known line, which proves that none was missed.
     private var overlaps = false
     private var unfinished: [UInt8] = []
-    /// Whether the long line in progress is new; `nil` between lines.
+    /// Whether to pass on the rest of the current line, because it is new; `nil` between lines.
     private var isRestKept: Bool?
     /// Whether a read ended inside a long line, whose lost rest is yet to be reported as a gap.
     private var isLineCut = false
@@ -80,6 +80,7 @@ struct PodLog {
     /// Whether a resumed read has yielded no line yet, so that a gap is still possible.
     private var isAtGap: Bool { repeats != nil && !overlaps }
 
+    /// Moves `unfinished` to `text` unless it is a duplicate; a line without a time is an error.
     private mutating func flush(into text: inout [UInt8]) {
         var line = exchange(&unfinished, with: [])[...]
         if isRestKept == nil {

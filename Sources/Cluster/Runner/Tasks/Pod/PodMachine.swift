@@ -157,7 +157,7 @@ struct PodMachine: Sendable {
         return !pod.hasLabels || pod.keepFailed < (task.keepFailed ?? .zero)
     }
 
-    /// The next request to send.
+    /// The next request; reading an uncertain Pod comes first, then marking, stopping or starting.
     var call: Call {
         guard let pod else { return creation.isDue && !isKilled ? .create : .read }
         if isPodOutdated || needsConfirmation { return .read }
@@ -172,6 +172,7 @@ struct PodMachine: Sendable {
         if !hasNewGrace, isBeingStopped { return .read }
         let deletion = Call.delete(uid: pod.uid, grace: hasNewGrace ? grace : nil)
         guard pod.isAdmitted, !isExpired, !isStuck else { return deletion }
+        // Expiry keeps the Pod and its log, but only a deletion can carry a new grace period.
         let isWorthKeeping = pod.hasStarted || (!isKilled && pod.keepFailed > .zero)
         let prefersExpiry = !hasNewGrace && isWorthKeeping
         // A quota or a policy may forbid either way of stopping it, so they take turns.
@@ -275,6 +276,7 @@ struct PodMachine: Sendable {
         return actions + reportIfBlocked(by: why, at: now) + [.pause(.seconds(1))]
     }
 
+    /// Ends a run that never began, leaves the Pod to another node, or pauses before a retry.
     private mutating func fail(_ request: Call, _ why: String, at now: MonotonicInstant) -> [Action]
     {
         if request.isStop { failedStops += 1 }
@@ -294,6 +296,7 @@ struct PodMachine: Sendable {
         return reportWait(why) + report + [.pause(creation.limit(retries.next(), at: now))]
     }
 
+    /// Records the Pod's state, follows its log, and then handles its end or checks its deadlines.
     private mutating func observe(
         _ found: PodState,
         isCopy: Bool,

@@ -63,7 +63,8 @@ struct PodPlan: Sendable {
         manifest = ["apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec]
     }
 
-    /// The fields that decide if the Pod fits a quota; labels and annotations may add sidecars.
+    /// A key that is equal for Pods that a quota treats alike; labels and annotations may add
+    /// sidecars, and a quota's scope may depend on whether the Pod has a deadline.
     var demand: Value {
         let spec = manifest?["spec"] ?? .null
         let sizes = ["initContainers", "containers"].map { list in
@@ -95,7 +96,7 @@ struct PodPlan: Sendable {
             + steps("labels", pod.labels, ownLabels.mapValues(Value.string))
     }
 
-    /// Encodes the task's start timeout and exit codes for ``PodLabel/terms``.
+    /// Encodes the start timeout and exit codes for ``PodLabel/terms``, in a task otherwise blank.
     private static func terms(of task: PodTask) -> String {
         var terms = PodTask(anyOf: PodSite.defaultName)
         terms.startWithin = task.startWithin
@@ -132,6 +133,7 @@ struct PodPlan: Sendable {
     private static func withOctalModes(_ value: Value) -> Value {
         if let items = value.array { return .array(items.map(withOctalModes)) }
         guard var members = value.object?.mapValues(withOctalModes) else { return value }
+        // `mode` is a file mode only in an entry that also has a `path`.
         for name in ["defaultMode"] + (members["path"] == nil ? [] : ["mode"]) {
             let text = value.text(name)
             if text.first == "0", let mode = Int(text, radix: 8) { members[name] = .of(mode) }

@@ -16,8 +16,7 @@ final class PodRun: ProcesslessTask {
         var machine: PodMachine
         var work: Task<Void, Never>?
         var copying: Task<Void, Never>?
-        /// The current request for the log.
-        var reading: Task<String?, Never>?
+        var reading: Task<String?, Never>?  // The current request for the log.
         /// The current pause, which news cancels.
         var pause: Task<Void, Never>?
         var hasNews = false
@@ -153,6 +152,7 @@ final class PodRun: ProcesslessTask {
                 let progress = state.checkLog(isHeld: watch.api.areLogsHeld)
                 return state.machine.handle(log: progress, at: SystemClock.monotonic)
             }
+            // If the log has ended but the copy shows no end, return `nil` to ask Kubernetes.
             let mayBeOutdated = state.hasLogEnded && copy?.ending == nil
             state.hasLogEnded = false
             guard !mayBeOutdated, let copy else { return nil }

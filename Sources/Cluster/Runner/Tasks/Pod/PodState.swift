@@ -168,6 +168,7 @@ package struct PodState: Equatable, Sendable {
         return .failed(Reasons.endings.podFailed(disruption ?? step ?? wait))
     }
 
+    /// Decides, in this order, on a timeout, a stop from outside, and a plain or abnormal exit.
     private func ending(by end: PodDocument.End) -> RunMachine.Ending {
         let exit = ExitStatus.code(end.exitCode)
         // With a sidecar, or while nobody watches, the Pod may be ended long after its container.
@@ -193,7 +194,7 @@ package struct PodState: Equatable, Sendable {
         let isCutShort =
             (isDeleted || pod.status.hasFailed) && stopRequests.contains { $0 <= end.time }
         if let disruption, isStoppedByKubelet || isCutShort {
-            // An eviction for exceeding the Pod's own limits does not get the condition.
+            // Kubernetes sets no eviction condition if the Pod has exceeded its own limits.
             return pod.status.eviction == nil
                 ? .limited(exit, Reasons.endings.podFailed(disruption))
                 : .disrupted(exit, Reasons.endings.podDisrupted(disruption))

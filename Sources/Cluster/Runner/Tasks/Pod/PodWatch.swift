@@ -87,7 +87,7 @@ package final class PodWatch: Sendable {
         state.withLock { if $0.observers[name]?.run == run { $0.observers[name] = nil } }
     }
 
-    /// Adds the last warning event to a Pod whose state does not say why it waits.
+    /// Adds the last known warning to a Pod that waits without a reason, and starts a refresh.
     func addingWarning(to document: Value) -> Value {
         let pod = PodState(document)
         guard pod.waitsWithoutReason else { return document }
@@ -149,8 +149,8 @@ package final class PodWatch: Sendable {
                         )
                     }
                 }
-                // A server that ends each watch at once must not be asked in a tight loop, and
-                // may have delivered nothing.
+                // After a watch that ended within 5 s, pause and list again: it may have delivered
+                // nothing, and the server must not be asked in a tight loop.
                 guard SystemClock.monotonic < start + .seconds(5) else { continue }
                 version = nil
             } else {

@@ -127,8 +127,9 @@ struct OutboxDrain {
         for ((id, row), result) in zip(rows, try hooks.apply(rows.map(\.row))) {
             if case .failed = result { marksToUndo.remove(id) }
             switch result {
+            // An earlier row of the same key must go first. Read on from here unless it is refused.
             case .waiting where refusedKeys.contains([row[.job], row[.key]]): break
-            case .waiting: next = next ?? id  // It follows an earlier row of its key.
+            case .waiting: next = next ?? id
             case .applied(let note):
                 done.append(id)
                 refusals[id] = nil

@@ -113,7 +113,7 @@ final class SQLChildren: Sendable {
         let spare = state.withLock { state in
             state.spares.firstIndex { $0.tenant == host.tenant }.map { state.spares.remove(at: $0) }
         }
-        let usable = spare?.command == command ? spare?.child : nil
+        let usable = spare?.command == command ? spare?.child : nil  // The same user and limits.
         // Any other spare was started under a host rule that has since changed.
         if let spare, usable == nil { dismiss(spare.child) }
         let child = if let usable { usable } else { try start(command, at: host) }
@@ -131,7 +131,7 @@ final class SQLChildren: Sendable {
         let quiet = ["LIBDISPATCH_LOG": "NO", "SWIFT_BACKTRACE": "enable=no"]
         let arguments = OwnProgram.leadingArguments + [SQLProcess.subcommand]
         var command = try host.command(running: program, arguments, environment: quiet)
-        // A child with the runner's own user inherits all variables: it could read them in /proc.
+        // A child of the runner's user (no `identity`) gets all variables; /proc shows them anyway.
         let inherited = ProcessVariables.all.filter {
             command.identity == nil || variables.contains($0.key)
         }

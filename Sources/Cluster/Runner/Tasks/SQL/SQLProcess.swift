@@ -33,6 +33,7 @@ package enum SQLProcess {
             return 1
         }
         for await _ in stopping.requests { break }  // Waits for the first stop signal.
+        // The statement's thread exits the process once it has rolled back.
         repeat { hooks.cancel() } while await Task.pause(for: cancelInterval)
         return 1
     }

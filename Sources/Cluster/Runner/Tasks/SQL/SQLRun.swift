@@ -72,7 +72,7 @@ final class SQLRun: RunningTask {
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.signal = signal }
-        // A process that is being stopped must not block on output or a batch; null cancels that.
+        // Unblock the process: resume its output, and answer its batch with null, which cancels it.
         resumeOutput()
         if let pendingBatch { answer(pendingBatch.with(.null)) }
         child.process.endTree(signal, in: snapshot)

@@ -30,7 +30,7 @@ struct SQLWork {
         }
     }
 
-    /// Returns the number of rows found and changed; `nil` if no statement had to be run.
+    /// Returns the number of rows found and changed; `nil` for an outbox, or if already committed.
     private func perform(table: inout [[String]]) throws -> Int? {
         try hooks.check()
         let session = try connect()
@@ -136,13 +136,14 @@ struct SQLWork {
         )
     }
 
-    /// Inserts the guard row, or returns true if the effect was already committed.
+    /// Inserts the guard row and returns false, or returns true if an earlier run has committed.
     private func isDone(_ row: GuardRow, on session: Connection) throws -> Bool {
         do throws(ODBCError) {
             try row.insert(on: session)
             return false
         } catch {
             bestEffort { try session.rollBack() }
+            // The insert fails if a row is already there; without one, the error has another cause.
             guard let found = ifSuccessful({ try row.find(on: session) }) else { throw error }
             bestEffort { try session.rollBack() }
             switch found {

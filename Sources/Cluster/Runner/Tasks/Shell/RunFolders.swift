@@ -39,7 +39,7 @@ final class RunFolders: Sendable {
     ///
     /// - Throws: ``SpawnError/forbidden(_:)`` with the disk's error; nothing is left behind.
     func make(with files: [TaskFile], for owner: HostUser) throws(SpawnError) -> Folder {
-        var begun: Folder?
+        var begun: Folder?  // The folder to remove if a later step fails.
         do throws(SystemError) {
             return try lastRoot.withLock { last throws(SystemError) in
                 let root = try preparedRoot(after: last)

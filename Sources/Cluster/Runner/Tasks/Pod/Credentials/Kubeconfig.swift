@@ -40,6 +40,7 @@ struct Kubeconfig {
             guard let file = try TrustedFile.read(path, limit: Self.byteLimit) else {
                 throw CredentialError("the file does not exist")
             }
+            // It must belong to root or this user, and not be writable by its group or others.
             guard [0, HostUser.ownID].contains(file.owner), file.mode & 0o022 == 0 else {
                 throw CredentialError(
                     "other users can change the file; chown it to the node's user, and chmod it 600"
@@ -77,7 +78,6 @@ struct Kubeconfig {
         return access
     }
 
-    /// Returns the settings of the context, cluster or user `name`.
     private func entry<Key>(
         _ kind: Kind,
         named name: String

@@ -82,6 +82,7 @@ actor PluginCredentials: EventLoopActor {
     /// Runs `command` and returns its standard output, unless it fails or exceeds the timeout.
     private func output(of command: ChildCommand) async throws -> [UInt8] {
         let (events, sink) = AsyncStream.makeStream(of: ChildEvent.self)
+        // Spawn under the lock, so that the reaper never sees the child before it is listed.
         let child = try Self.running.withLock { [loop] running in
             let child = try ChildProcess.spawn(command, on: loop) { sink.yield($0) }
             running.insert(child.processID)
