@@ -27,6 +27,11 @@ class AllowedFailure:
     kind: Kind
     reason: str
 
+    def covers(self, finding: str) -> bool:
+        if self.failure.startswith("/") and self.failure.endswith("/"):
+            return re.search(self.failure[1:-1], finding) is not None
+        return self.failure in finding
+
 
 class Differences(AssertionError):
     """A failure with several findings, each of which needs its own exception."""
@@ -42,8 +47,8 @@ OMISSIONS = tuple(entry["test"] for entry in LIST.get("omission", []))
 
 def objections(findings: list[str], allowed: list[AllowedFailure]) -> list[str]:
     """Why a test with these failures does not count as passed; empty if it has exactly the allowed ones."""
-    breaks = [finding for finding in findings if not any(entry.failure in finding for entry in allowed)]
-    unused = [entry for entry in allowed if not any(entry.failure in finding for finding in findings)]
+    breaks = [finding for finding in findings if not any(entry.covers(finding) for entry in allowed)]
+    unused = [entry for entry in allowed if not any(entry.covers(finding) for finding in findings)]
     return breaks or [f"It no longer fails with {entry.failure!r}. Delete that exception from exceptions.toml." for entry in unused]
 
 
