@@ -79,10 +79,12 @@ actor ReplicaBuilder: ListInstallation {
                 live += 1
                 sums[row.bucket].add(row.digest)
                 guard let uid = row.job else { continue }  // Only a job has a row in `entry`.
+                var outline: Int64?
+                if let own = row.outline { outline = try outlines.acquire(own, in: connection) }
                 let entry = EntryRow(
                     number: number,
                     uid: uid,
-                    outline: try row.outline.map { try outlines.acquire($0, in: connection) },
+                    outline: outline,
                     revision: row.fields.revision,
                     created: row.fields.created
                 )
