@@ -172,7 +172,7 @@ package enum RecoveryCommands {
         let given = try host.givenStore ?? host.installed?.storeURL() ?? file.storeURL
         host.plan.keepsLogsInStore = file.keepsLogsInStore
         try host.runInstaller()
-        // A new URL usually names files that this host lacks, so the saved ones are offered too.
+        // A copy's URL usually names the original's files, so the saved ones are offered too.
         let ownFiles = try host.givenStore.map(StoreFiles.contents) ?? [:]
         let offered = file.storeFiles.merging(ownFiles) { $1 }
         let withoutStoreFiles = modified(file) { $0.storeFiles = [:] }

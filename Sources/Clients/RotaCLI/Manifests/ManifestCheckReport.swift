@@ -24,7 +24,7 @@ struct ManifestCheckReport {
 
         /// The error as one line, such as `jobs/etl.yaml: job/etl: spec/timeout: …`.
         var line: String {
-            // Without a title, `detail` already names the file. The pointer loses its leading "#/".
+            // Without a title, `detail` names the file, if any. The pointer loses its leading "#/".
             let location = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
             return (location + [detail]).compactMap(\.self)
                 .filter { !$0.isEmpty }.joined(separator: ": ").sanitized

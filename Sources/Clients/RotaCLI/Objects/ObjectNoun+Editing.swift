@@ -102,7 +102,7 @@ extension ObjectNoun {
     /// Applies the `KEY=VALUE` arguments to the spec of each selected object.
     func set(_ session: Session) async throws(Failure) {
         let arguments = session.invocation.values(name) + session.invocation.values(edits)
-        // Edits begin at the first word with `=` that is not a selector, or else at the second.
+        // Edits begin at the first word with `=` that is not a selector, or else after one name.
         let firstEdit =
             arguments.firstIndex { $0.contains("=") && !$0.contains(/^!?(label|owner):/) } ?? 1
         let edits = Array(arguments[firstEdit...])

@@ -38,7 +38,7 @@ extension GossipDriver {
         proof == nil || provenPeers.contains(peer, at: frames.position)
     }
 
-    /// Holds `packet` back, and starts a check of `peer` at `address` unless one is in progress.
+    /// Holds `packet` back until `peer` is checked at `address`; drops it if too many are waiting.
     func postpone(
         _ packet: PostponedPacket,
         until peer: ProvenPeers.Peer,

@@ -342,7 +342,7 @@ package final class KeyManager: Sendable {
         }
     }
 
-    /// An edit that stores `ring` for `recipients` and this member, unless `record` has changed.
+    /// An edit that stores `ring`, encrypted for `recipients` and this member, over `record` only.
     func edit(
         _ ring: KeyRing,
         to recipients: [NodeName: PublicIdentity],

@@ -164,7 +164,7 @@ extension RunService {
             throw Problems.starts.timeOvertaken(scheduledTime, name)
         case nil: break
         }
-        if !writes.isEmpty { await fleet.announceStarts() }  // A dry run has no writes.
+        if !writes.isEmpty { await fleet.announceStarts() }  // Dry runs and `.abandon` have none.
         return outcome
     }
 }

@@ -189,7 +189,7 @@ extension EtcdLeaseStore {
         )
     }
 
-    /// The writes that turn `before` into `after`: timers, queue keys, and the large-timer index.
+    /// The writes that turn the job's timers, groups and indexes in `before` into those in `after`.
     func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {
         let delta = StoreDelta(from: before, to: after)
         let changes = delta.timers
