@@ -95,7 +95,7 @@ import Vocabulary
     }
 
     /// Elsewhere: a half-dead node that can speak and not be spoken to poisons all others.
-    @Test func `an unreachable new member is reported, and never gossiped`() {
+    @Test func `an unreachable new member is never gossiped`() {
         let cluster = Simulator(6, seed: 4, seeds: 2)
         for index in 0..<5 { cluster.start(index) }
         cluster.run(for: .seconds(5))

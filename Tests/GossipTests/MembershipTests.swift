@@ -330,7 +330,7 @@ import Vocabulary
         #expect(trip.map { $0 > .microseconds(100) && $0 < .milliseconds(3) } == true)
     }
 
-    @Test func `reports another process with the same name, and does not flap`() {
+    @Test func `reports another process with the same name`() {
         let cluster = Simulator(4, seed: 12)
         // Node 3 runs at its own address, but under the name of node 1.
         let twin = Simulator.member(

@@ -18,7 +18,7 @@ import Vocabulary
         #expect(ClockWatch.offset(among: ms(5_000, 5_010, 4_990)) == .milliseconds(4_995))
     }
 
-    @Test func `warns at 250 ms, stops claiming beyond 500 ms and resumes at 400 ms`() {
+    @Test func `warns beyond 250 ms, stops claiming beyond 500 ms and resumes at 400 ms`() {
         var watch = ClockWatch()
         // Two peers are both this many milliseconds ahead; with `nil` there are no peers.
         func update(offset number: Int64?) -> ClockWatch.Update? {

@@ -121,7 +121,7 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a compressed response is decompressed, even if that was not requested`()
+    @Test func `a compressed response is accepted without a setting, and decompressed`()
         async throws
     {
         // `{"state": "done"}`, as gzip(1) packs it.
@@ -193,7 +193,7 @@ import Vocabulary
         #expect(try await fixture.run(.http(withoutCertificate)).state == .failed)
     }
 
-    @Test func `chunks and statuses come through as they are`() async throws {
+    @Test func `an unusual status counts as expected only if it is listed`() async throws {
         let server = try serve { request in
             request.path == "/teapot"
                 ? HTTPResponse(status: 418, body: text("short\nand stout"))

@@ -257,8 +257,7 @@ struct LogOutageTests {
         #expect(lines(third)?.last == "second")
     }
 
-    @Test mutating func `neither a log that is complete nor one that is gone is waited for`() throws
-    {
+    @Test mutating func `a log that is gone is not waited for`() throws {
         try begin("first")
         log.finish(at: now, .epoch)
         let close = try next()

@@ -64,7 +64,7 @@ import Vocabulary
         ("program /opt/jobs/", "bin/sendmail` to it"), ("serve bank", "`serve shop`"),
         ("user backup", "does not allow tasks as the user"),
     ])
-    func `is not started if the rule forbids it, but is once the rule is fixed`(
+    func `is not started if the rule forbids it, and is tried again later`(
         rule: String,
         words: String
     ) async throws {

@@ -98,7 +98,7 @@ import Vocabulary
         return state
     }
 
-    @Test func `uses under 48 bytes per job at any size, including reserved capacity`() throws {
+    @Test func `uses under 48 bytes per job in a large table, with reserved capacity`() throws {
         #expect(MemoryLayout<JobRecord>.stride == 40)
         var table = JobTable()
         var worst = 0.0

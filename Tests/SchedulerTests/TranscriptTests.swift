@@ -186,7 +186,7 @@ import Vocabulary
         #expect(node.at(10.22, .deadlineReached) == "read job; wake 11.220")
     }
 
-    @Test func `claims no more runs than it has slots, but records skips without slots`() {
+    @Test func `claims no more runs than it has slots`() {
         var node = Transcript.node(slots: 1)
         let all = entry { $0.spec.misfire = .all(limit: 5) }
         _ = node.at(1, .put([all, Transcript.entry("other", every: 30)]))
