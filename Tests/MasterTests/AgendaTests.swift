@@ -120,6 +120,7 @@ import Vocabulary
             // Of the five hourly starts, the pauses from hour 1 suppress those at hours 1 and 2.
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
+            // The limit counts the names of all pauses together, so the second one is cut short.
             let parts = cli.cluster.master.context
             let cut = SharedPauses(
                 of: try await parts.jobs(in: "default", within: .all),

@@ -1,5 +1,6 @@
-/// The rule that keeps one holder from using up what many share; it needs no setting.
+/// The rules that keep one holder from using up what many share; they need no setting.
 ///
+/// A place is one unit of the resource, such as a slot, and a holder is a job or a caller.
 /// A tenant may hold what the other tenants leave, except for a reserve. The same holds for each
 /// holder within its tenant's share. Shares therefore shrink as others take more, and no holder
 /// gets the last place unless it has none. Nothing is taken away from a holder beyond its share.
@@ -31,7 +32,8 @@ package struct FairShare: Equatable, Sendable {
 
     /// The rule for the places of runs, of which a sixteenth is the reserve.
     ///
-    /// An only tenant leaves no reserve, and an only job none of fewer than 16 places.
+    /// Pass `false` where there is only one. A single tenant may use all places, and a single job
+    /// all but a sixteenth, rounded down; beside others, each leaves at least one place.
     package static func runs(amongTenants: Bool, amongJobs: Bool) -> Self {
         Self(divisor: 16, amongTenants: amongTenants, amongHolders: amongJobs, lendsReserve: true)
     }
