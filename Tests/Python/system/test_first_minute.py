@@ -122,7 +122,7 @@ def test_readme(tar: Path) -> None:
         lost = [target for page in manual if "docs" in page.path.parts for target in page.broken_links()]
         assert manual and not lost, f"the manual in the tar file is whole {lost or ''}"
         [folder] = reader.home.glob("rota-*/")
-        [installed] = re.findall(r"for part in (.*); do", (folder / "install").read_text())
+        [installed] = re.findall(r"^set -- (.*)$", (folder / "install").read_text(), re.M)
         assert set(installed.split()) == {path.name for path in folder.iterdir()}
         [console] = re.findall(r"(http://\S+)/welcome", dev.text)
         assert requests.get(f"{console}/manual/jobs/schedules.html").ok, "the master finds the site in the tar file"
