@@ -1,6 +1,7 @@
 """What a store's URL may say, and what the programs print about it."""
 
 import contextlib
+import os
 import random
 import string
 import subprocess
@@ -102,7 +103,7 @@ def test_an_imitated_service_runs_jobs_and_may_not_go_backwards(service: str) ->
         original.await_ticks(3)
         subprocess.run([script, "stop", server], check=True)
         (earlier / "port").write_text((server / "port").read_text())
-        subprocess.run([script, "start", earlier], check=True)
+        subprocess.run([script, "start", earlier, "--while", str(os.getpid())], check=True)
         eventually(lambda: "store accept" in (host.home / "node.log").read_text(), what="the node refuses the store")
         host.run("rota-master", "store", "accept", "--yes", "--config", "etc/master.conf")
         original.await_ticks(3)
