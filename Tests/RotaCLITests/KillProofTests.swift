@@ -60,7 +60,17 @@ import Vocabulary
             return Canned.json(call.url.hasSuffix(next) ? successor : String(handedOn))
         })
         #expect(await fake.rota(line: "kill \(ids) --wait --yes") == .unconfirmed)
-        #expect(fake.errors.contains("Run \(next) is lost"))
+        // Both runs lead to the same successor, which is reported once.
+        #expect(fake.errors.contains("Run \(next) is lost") && !fake.errors.contains("1 more"))
+    }
+
+    @Test(arguments: ["running", "succeeded"])
+    func `of several runs fails if one has already ended unconfirmed`(otherState: String) async {
+        let other = "01JD8ZQ4V0000000000000000B"
+        let lost = run("lost", unconfirmed: Self.doubt)
+        let fake = master(lost, run(otherState, id: other), run("killed", id: other))
+        #expect(await fake.rota("kill", id, other, "--wait", "--yes") == .unconfirmed)
+        #expect(fake.errors.contains("Run \(id) is lost"))
     }
 
     @Test func `names no exit status for a run that has none`() async {

@@ -72,6 +72,7 @@ struct KillCommands: CommandHandler {
             throw .usage("--graph takes one run, and cannot be used with --all-runs or a selection")
         }
         var runs: [Encoded<RunView>] = []
+        var endedRuns: [Encoded<RunView>] = []
         var jobs: [String] = []
         if Self.namesJobs(given) {
             jobs = try await ObjectNoun(.job).chosenNames(by: words, session)
@@ -82,12 +83,13 @@ struct KillCommands: CommandHandler {
             }
             for id in words.withoutDuplicates {
                 let run = try await lastSuccessor(of: id)
-                if isOpen(run.content) { runs.append(run) }
+                if isOpen(run.content) { runs.append(run) } else { endedRuns.append(run) }
                 jobs.append(run.job)
             }
         }
         guard !runs.isEmpty else {
             if let text = format.text(ofAll: runs, as: \.title) { session.print(text) }
+            for run in endedRuns { try warnIfUnconfirmed(of: run) }
             let titles = ObjectNoun(.job).titles(jobs.withoutDuplicates).sanitized
             let verb = Set(jobs).count == 1 ? "has" : "have"
             return session.printNote(
@@ -109,8 +111,8 @@ struct KillCommands: CommandHandler {
             let pause = "rota job pause " + jobs.prefix(10).joined(separator: " ").sanitized
             session.printNote("Waiting work may start now. To prevent that: \(pause)")
         }
-        guard given.flag("wait") else { return }
-        try await requireEnds(of: runs.map(\.id), deadline)
+        if given.flag("wait") { try await requireEnds(of: runs.map(\.id), deadline) }
+        for run in endedRuns { try warnIfUnconfirmed(of: run) }
     }
 
     private func activeRuns(
@@ -141,7 +143,8 @@ struct KillCommands: CommandHandler {
             if let warning = UnconfirmedEndWarning(ended) { unconfirmedEnds.append(warning) }
         }
         if let first = unconfirmedEnds.first {
-            throw first.failure(andOthers: unconfirmedEnds.count - 1)
+            // Several of `runs` may have led to the same successor.
+            throw first.failure(andOthers: Set(unconfirmedEnds.map(\.id)).count - 1)
         }
     }
 
