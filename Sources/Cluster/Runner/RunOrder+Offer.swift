@@ -28,7 +28,7 @@ extension RunOrder {
 
     /// How many more attempts the job's `retries` allow after a failure of this one.
     var retriesLeft: Int {
-        max(0, spec.retries.limit - (grant.key.attempt - 1 - grant.freeAttempts))
+        spec.retries.remaining(after: grant.key.attempt - 1 - grant.freeAttempts)
     }
 
     /// The payload of the run's timer, if it has one.

@@ -101,7 +101,7 @@ extension Completion {
 extension Lineage {
     /// The next attempt under `retries`, if one is left.
     fileprivate func retry(of run: RunID, under policy: ClaimPolicy) -> RunConclusion.Attempt? {
-        guard retries < policy.retries.limit else { return nil }
+        guard policy.retries.remaining(after: retries) > 0 else { return nil }
         return .init(cause: .retry(of: run), lineage: modified(self) { $0.retries += 1 })
     }
 

@@ -222,7 +222,7 @@ extension TimerRecord {
     /// The last attempt is always kept for the timer's own build. Postponing the timer takes it off
     /// the head of the queue, where it would hold up the job's other timers.
     mutating func postponeForOwnBuild(_ claim: TimerClaim, policy: ClaimPolicy, at now: Instant) {
-        let isLastAttempt = retries >= policy.retries.limit
+        let isLastAttempt = policy.retries.remaining(after: retries) == 0
         guard state == .waiting, buildFallback != .released,
             buildFallback == .exhausted || isLastAttempt, let builds = claim.builds,
             builds.hasGivenUp(

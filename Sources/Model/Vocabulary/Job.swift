@@ -171,6 +171,9 @@ package struct RetryPolicy: Hashable, Sendable {
     package var backoffLimit = Duration.seconds(300)
 
     package init() {}
+
+    /// How many retries are left once `used` of them have been made.
+    package func remaining(after used: Int) -> Int { max(0, limit - used) }
 }
 
 /// What happens when a run is due while another run of the same job is running.

@@ -62,7 +62,8 @@ package struct RunEnd: Sendable {
         guard let job, run.kill == nil else { return false }
         if case .approval = job.task, run.state != .lost { return false }
         if case .worker = job.task, run.reason.hasSuffix(RunRecord.noRetrySuffix) { return false }
-        return run.key.attempt <= (run.state == .lost ? job.nodeLoss.limit : job.retries.limit)
+        if run.state == .lost { return run.key.attempt <= job.nodeLoss.limit }
+        return job.retries.remaining(after: run.key.attempt - 1) > 0
     }
 
     /// The key of this run's schedule in an incident's `failures`.
