@@ -45,6 +45,14 @@ import Vocabulary
         #expect(taken == [true, true, false, true, false])
     }
 
+    @Test func `of a round goes to each item first in turn`() {
+        var first = 0
+        let rounds = ["abc", "abc", "abc", "", "ab"].map {
+            String(RoundShare.rotated(Array($0), first: &first))
+        }
+        #expect(rounds == ["bca", "cab", "abc", "", "ba"])
+    }
+
     @Test func `puts every tenant's first item before any second one`() {
         let ordered = TenantTurns.ordered([["a3", "a1", "a2"], ["c1"], ["b2", "b1"]]) { $0 }
         #expect(ordered == ["a1", "b1", "c1", "a2", "b2", "a3"])

@@ -42,8 +42,8 @@ struct Outbox {
     private var busy: Set<ObjectKey> = []
     private var responses: [ObjectKey: Attempt] = [:]
     private var backlog = Backlog()
-    /// The index of the channel served first in the last step, which rotates for fairness.
-    private var rotation = 0
+    /// The index of the channel that was served first in the last step.
+    private var firstChannel = 0
 
     init(on node: NodeName, sendRates: [String: Value] = [:]) {
         self.node = node
@@ -234,9 +234,8 @@ struct Outbox {
         var changed = RoundShare(limit: Self.changeShare)
         var requests = RoundShare(limit: Self.requestShare)
         for key in busy { requests.add(1, for: key.tenant) }
-        let keys = queues.keys.sorted()
-        rotation = keys.isEmpty ? 0 : (rotation + 1) % keys.count
-        for key in keys[rotation...] + keys[..<rotation] where changed.hasRoom(for: key.tenant) {
+        let keys = RoundShare.rotated(queues.keys.sorted(), first: &firstChannel)
+        for key in keys where changed.hasRoom(for: key.tenant) {
             let channel = rules.channels[key]
             let former = changes.count
             if let attempt = responses.removeValue(forKey: key) {

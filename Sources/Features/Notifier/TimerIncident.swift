@@ -94,12 +94,14 @@ package struct TimerIncident: Equatable, Sendable {
 }
 
 extension TimerIncident {
-    /// The jobs for which the reason of a failure is looked up: twenty of each tenant.
+    private static let explainedJobsPerTenant = 20
+
+    /// The jobs for which the reason of a failure is looked up.
     private static func explainedJobs(among jobs: [UID: TimerSummary.Job]) -> Set<UID> {
-        let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
-        var share = RoundShare(limit: 20)
-        // Jobs without a name count as one tenant.
-        return Set(failing.filter { share.take(for: jobs[$0]?.name?.tenant ?? "") })
+        let tenants = jobs.filter { $1.counts[.failed] != nil }.compactMapValues(\.name?.tenant)
+        var share = RoundShare(limit: explainedJobsPerTenant)
+        let ordered = tenants.sorted { $0.key < $1.key }
+        return Set(ordered.filter { share.take(for: $0.value) }.map(\.key))
     }
 
     package static func all(

@@ -22,4 +22,12 @@ package struct RoundShare: Sendable {
         add(amount, for: tenant)
         return true
     }
+
+    /// Rotates `items` one place further than in the last round, so that none is always left out.
+    ///
+    /// `first` is the index of the item that goes first; the caller keeps it between rounds.
+    package static func rotated<Item>(_ items: [Item], first: inout Int) -> ArraySlice<Item> {
+        first = items.isEmpty ? 0 : (first + 1) % items.count
+        return items[first...] + items[..<first]
+    }
 }
