@@ -69,8 +69,7 @@ extension StoreModel {
     ) -> FlowOutcome {
         let toRetry = chain.filter { needsRetry($0, time) }
         for job in toRetry {
-            let hasShards = step(job.uid, time).shards.count > 0
-            guard let busy = blockingTime(of: job, time, evenAsFirst: hasShards) else { continue }
+            guard let busy = timeBlockingRerun(of: step(job.uid, time), job, time) else { continue }
             return FlowOutcome(.chainBusy(busy))
         }
         if let job = toRetry.first, let later = overtakingTime(of: step(job.uid, time), job, time) {

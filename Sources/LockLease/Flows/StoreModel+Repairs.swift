@@ -37,7 +37,7 @@ extension StoreModel {
         }
         // In these cases all shards run again; otherwise the successful ones are kept.
         if hasSucceeded || order.scope == .always { step.shards = StepShards() }
-        if let busy = blockingTime(of: job, time, evenAsFirst: step.shards.count > 0) {
+        if let busy = timeBlockingRerun(of: step, job, time) {
             return FlowOutcome(.chainBusy(busy))
         }
         let later = overtakingTime(of: step, job, time)
@@ -111,9 +111,7 @@ extension StoreModel {
         if step.phase == .ended, [.succeeded, order.state].contains(step.state) {
             return FlowOutcome(.alreadySucceeded)
         }
-        if !step.isStandalone, leadsChain(job),
-            let busy = blockingTime(of: job, time, evenAsFirst: true)
-        {
+        if !step.isStandalone, leadsChain(job), let busy = blockingTime(of: job, time) {
             return FlowOutcome(.chainBusy(busy))
         }
         if !order.isForced, leadsChain(job),

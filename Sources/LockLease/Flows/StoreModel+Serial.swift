@@ -129,17 +129,20 @@ extension StoreModel {
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
 
-    /// The other scheduled time, if any, that occupies the serial chain and so forbids a rerun.
+    /// The other scheduled time, if any, that forbids a rerun of `step` in its serial chain.
     ///
-    /// For the chain's first job this is `nil`, since its new attempt queues for its turn. Pass
-    /// `evenAsFirst` for actions that bypass that queue, such as resuming shards.
-    mutating func blockingTime(
-        of job: JobCursor,
-        _ time: Instant,
-        evenAsFirst: Bool = false
+    /// A new attempt of the chain's first job waits for its turn instead, unless it resumes shards.
+    mutating func timeBlockingRerun(
+        of step: FlowStep,
+        _ job: JobCursor,
+        _ time: Instant
     ) -> Instant? {
-        guard job.flow.isFollower || evenAsFirst, let path = path(to: job, at: time),
-            let first = path.last,
+        job.flow.isFollower || step.shards.count > 0 ? blockingTime(of: job, time) : nil
+    }
+
+    /// The scheduled time other than `time`, if any, that occupies the serial chain of `job`.
+    mutating func blockingTime(of job: JobCursor, _ time: Instant) -> Instant? {
+        guard let path = path(to: job, at: time), let first = path.last,
             path.contains(where: { $0.flow.isSerial || step($0.uid, time).isSerial })
         else { return nil }
         return busyTime(inChainOf: first, besides: time, regularThrough: .startOfTime)

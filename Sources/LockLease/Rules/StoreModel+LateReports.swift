@@ -102,7 +102,7 @@ extension StoreModel {
         // It is too late if the chain has acted on the loss, or has gone on to another time.
         if step.isFinished, !step.isStandalone {
             guard !mayHaveStartedDownstream(job, key.scheduledTime),
-                blockingTime(of: job, key.scheduledTime, evenAsFirst: true) == nil,
+                blockingTime(of: job, key.scheduledTime) == nil,
                 overtakingTime(of: step, job, key.scheduledTime) == nil
             else { return false }
             reopenFollowers(of: job, key.scheduledTime)
