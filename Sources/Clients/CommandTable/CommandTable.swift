@@ -107,14 +107,13 @@ package struct CommandTable: Equatable, Sendable {
         let known = subcommands(after: path).map(\.word)
         if let meant = canonicalName(of: word, among: known) { return meant }
         let paths = commands.filter { $0.visibility == .listed }.map { Array($0.path.prefix(2)) }
-        let underOtherNoun =
-            paths.first { $0.last == word }
-            ?? paths.first { canonicalName(of: word, among: $0.suffix(1)) != nil }
-        if let underOtherNoun { return name(of: underOtherNoun) }
+        if let withVerb = paths.first(where: { $0.last == word }) { return name(of: withVerb) }
+        let withSynonym = paths.first { canonicalName(of: word, among: $0.suffix(1)) != nil }
+        if let withSynonym { return name(of: withSynonym) }
+        if let similar = word.nearest(among: known) { return similar }
         // In `rota run JOB`, the noun `run` is meant as the verb of another noun.
         let asVerb = paths.first { $0.count == 2 && path == [$0[1]] }
-        return word.nearest(among: known)
-            ?? asVerb.map { name(of: $0 + [word.escapingInvisibles]) }
+        return asVerb.map { name(of: $0 + [word.escapingInvisibles]) }
     }
 
     /// Whether `path` has subcommands.

@@ -65,19 +65,18 @@ extension CommandTable {
             let list = below.isEmpty ? "" : ": \(below.joined(separator: ", "))"
             return (entry.word, entry.summary + list)
         }
-        let groups = path.isEmpty ? self.sections : []
         let common = commonCommands.map {
             ($0, summary(of: $0.split(separator: " ").map(String.init)))
         }
         if path.isEmpty { sections += Self.section("Common commands:", common) }
-        // The groups stay in one section, in which scripts look for the commands.
-        // A row with no right column is a subheading.
-        var grouped = groups.flatMap { group in
-            [(group.heading.uppercased(), "")] + rows.filter { group.words.contains($0.left) }
+        // Subheadings, which have no right column, divide one section that scripts can search.
+        let topics = path.isEmpty ? self.sections : []
+        var rowsByTopic = topics.flatMap { topic in
+            [(topic.heading.uppercased(), "")] + rows.filter { topic.words.contains($0.left) }
         }
-        let others = rows.filter { row in !groups.contains { $0.words.contains(row.left) } }
-        if !groups.isEmpty, !others.isEmpty { grouped.append(("OTHER", "")) }
-        sections += Self.section("Commands:", grouped + others)
+        let others = rows.filter { row in !topics.contains { $0.words.contains(row.left) } }
+        if !topics.isEmpty, !others.isEmpty { rowsByTopic.append(("OTHER", "")) }
+        sections += Self.section("Commands:", rowsByTopic + others)
         if path.isEmpty { sections += Self.section("Global options:", globalRows) }
         sections.append("More help: \(name(of: path)) COMMAND --help")
         return sections.joined(separator: "\n\n") + "\n"

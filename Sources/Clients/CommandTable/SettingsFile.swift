@@ -55,9 +55,8 @@ package struct SettingsFile: Equatable, Sendable {
             words.first { $0.hasPrefix("--") }?.dropFirst(2) ?? message.prefix { $0 != ":" }
         let lines = settings.filter { $0.name == named }
         // Of several lines with that name, prefer the one whose value the message quotes.
-        return (lines.first { message.contains($0.value.quoted) } ?? lines.first).map {
-            "\(path):\($0.line)"
-        }
+        let setting = lines.first { message.contains($0.value.quoted) } ?? lines.first
+        return setting.map { "\(path):\($0.line)" }
     }
 
     /// Splits a line into name and value; returns `nil` if it is not `name = value`.
@@ -72,9 +71,9 @@ package struct SettingsFile: Equatable, Sendable {
             guard after.isEmpty || after.first == "#" else { return nil }
             return (String(name), String(inside[..<end]))
         }
-        let commentStart = zip(rest, rest.indices.dropFirst()).first { previous, index in
-            previous.isWhitespace && rest[index] == "#"
-        }?.1
+        let commentStart = rest.indices.dropFirst().first { index in
+            rest[index] == "#" && rest[rest.index(before: index)].isWhitespace
+        }
         return (String(name), String(rest[..<(commentStart ?? rest.endIndex)].trimmed))
     }
 

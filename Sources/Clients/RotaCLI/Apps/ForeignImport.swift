@@ -121,8 +121,8 @@ struct ForeignImport: CommandHandler {
             files.names = { disk.names(in: $0) ?? (disk.isFolder($0) ? nil : []) }
         }
         // An instance of a systemd template unit has no file of its own.
-        let isInstance =
-            path.hasSuffix(".timer") && path.split(separator: "/").last?.contains("@") == true
+        let fileName = path.split(separator: "/").last ?? ""
+        let isInstance = path.hasSuffix(".timer") && fileName.contains("@")
         let isReadByImporter = kind == .systemd && (disk.isFolder(path) || isInstance)
         let bytes = isReadByImporter ? nil : try session.system.input(path)
         let plan: ImportKind.Plan
@@ -166,7 +166,8 @@ struct ForeignImport: CommandHandler {
             // systemd timers run on this machine; the other schedulers run on remote servers.
             let own = kind == .systemd ? MachineZone(of: session.system, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
-            let zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
+            var zone = own ?? "UTC"
+            if zone == "Etc/UTC" { zone = "UTC" }
             options.zone = zone
             session.printNote(
                 "Schedules use the time zone \(zone) by default; set another with --tz."
@@ -208,9 +209,9 @@ extension Failure {
 extension AppliedView.Result {
     /// Whether the job already exists and keeps its task, secrets and node selector.
     fileprivate var keepsTask: Bool {
-        let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }  // Field names.
+        let changedFields = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
         let taskFields = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]
-        let changesTask = changed.contains { taskFields.contains(String($0)) }
+        let changesTask = changedFields.contains { taskFields.contains(String($0)) }
         return action == .unchanged || (action == .update && !changesTask)
     }
 }

@@ -231,7 +231,8 @@ struct ClusterBackup: CommandHandler {
             return (taken, try await post(Endpoints.finishRestore(id)).revision.description)
         } catch {
             // After a rejection, rerunning the command without the fix would fail the same way.
-            let remedy = error.code == .failed ? error.next.map { "\($0); then " } ?? "" : ""
+            let fix = error.code == .failed ? error.next : nil
+            let remedy = fix.map { "\($0); then " } ?? ""
             let option = given.text(Self.recoveryFile).map { " --recovery-file \($0)" } ?? ""
             throw Failure(
                 error.code,
@@ -246,7 +247,8 @@ struct ClusterBackup: CommandHandler {
     /// The name of the file; `-` stands for `stream`, which must not be a terminal.
     private func path(or stream: Terminal.Stream) throws(Failure) -> String {
         let path = given.argument("FILE") ?? ""
-        guard !path.isEmpty, path != "-" || !session.system.terminal.isTerminal(stream) else {
+        let isTerminal = path == "-" && session.system.terminal.isTerminal(stream)
+        guard !path.isEmpty, !isTerminal else {
             throw .usage("a backup needs a file name, such as rota.backup, or - and a pipe")
         }
         return path

@@ -84,7 +84,8 @@ struct AttentionSection: CommandHandler {
         let names = items.map { item in
             let tenant = isOfAllTenants ? item.tenant.map { $0 + ": " } : nil
             let app = item.kind.known == .worker ? item.reason?.values["app"]?.string : nil
-            return ((tenant ?? "") + (item.job.isEmpty ? app ?? "" : item.job)).sanitized
+            let subject: String? = item.job.isEmpty ? app : item.job
+            return ((tenant ?? "") + (subject ?? "")).sanitized
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, items).map { name, item in
@@ -92,12 +93,10 @@ struct AttentionSection: CommandHandler {
             let tenant = isOfAllTenants ? item.tenant : given.text(GlobalOption.tenant)
             let summary = item.summaryWithoutHint.sanitized
             let hint = item.hint.sanitized.inTenant(tenant)
-            let logLine =
-                item.run.flatMap { lastLines[$0] }.map {
-                    "\n      \($0.withoutColours.sanitized)\n"
-                } ?? "\n"
-            return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
-                + name.rightPadded(to: width) + "  "
+            let lastLine = item.run.flatMap { lastLines[$0] }
+            let logLine = lastLine.map { "\n      \($0.withoutColours.sanitized)\n" } ?? "\n"
+            let sign = item.silence == nil ? styler.apply(.warning, "!") : "–"
+            return "  \(sign) \(name.rightPadded(to: width))  "
                 + times.localized(summary)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + logLine

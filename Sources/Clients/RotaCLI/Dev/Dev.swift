@@ -159,10 +159,10 @@ struct Dev: Sendable {
             "Data": plan.folder,
         ])
         facts.add("Note", other.map { "without --context, commands still go to \($0)" })
-        let last = plan.nodes.dropFirst().last.flatMap { node in
+        let killCommand = plan.nodes.dropFirst().last.flatMap { node in
             processes[node.name]?.integer.map { "kill -9 \($0), which is \(node.name)" }
         }
-        facts.add("Kill a node", last)
+        facts.add("Kill a node", killCommand)
         session.print(object, as: "context/\(DevContextFile.contextName)") {
             let styler = session.settings.styler
             let nodes = plan.nodes.count.counted("node")

@@ -117,11 +117,10 @@ struct GraphRenderer {
                 <text x="12" y="35" font-size="11">\(job.state)</text></g>\n
                 """
         }
-        let size = jobs.map(corner).reduce((0, 0)) {
-            (max($0.0, $1.x + width), max($0.1, $1.y + 44))
-        }
+        let right = jobs.map(corner).reduce(0) { edge, box in max(edge, box.x + width) }
+        let bottom = jobs.map(corner).reduce(0) { edge, box in max(edge, box.y + 44) }
         return """
-            <svg xmlns="http://www.w3.org/2000/svg" width="\(size.0 + 10)" height="\(size.1 + 10)" \
+            <svg xmlns="http://www.w3.org/2000/svg" width="\(right + 10)" height="\(bottom + 10)" \
             font-family="monospace" font-size="13">
             <g fill="none" stroke="#89929a">\n\(edges)</g>\n\(boxes)</svg>\n
             """

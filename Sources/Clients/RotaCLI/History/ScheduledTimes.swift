@@ -131,15 +131,17 @@ extension HistoryEntryView {
     /// Whether the run of a failed time failed, timed out or was lost.
     fileprivate var failureState: OpenEnum<RunState>? {
         guard outcome?.known == .failed, let state = decidingRun?.state else { return nil }
-        return state.known.map(RunState.failures.contains) == true ? state : nil
+        guard let known = state.known, RunState.failures.contains(known) else { return nil }
+        return state
     }
 
     fileprivate var details: String {
+        let hasFailed = outcome?.known == .failed
+        let isSharded = decidingRun?.shards != nil
+        let failedShard = hasFailed && isSharded ? decidingRun?.shard : nil
         // Shards run on many nodes, so only that of a failed one is named.
-        let namesNode = outcome?.known == .failed || decidingRun?.shards == nil
+        let namesNode = hasFailed || !isSharded
         let node = decidingRun.flatMap { namesNode && !$0.node.text.isEmpty ? $0.node.text : nil }
-        let failedShard =
-            outcome?.known == .failed && decidingRun?.shards != nil ? decidingRun?.shard : nil
         // A log ends with the reason for a stop, which need not be shown twice.
         let lastLine = (decidingRun?.lastLine?.withoutColours).flatMap {
             reasonText?.hasPrefix($0) == true ? nil : $0

@@ -94,17 +94,16 @@ enum SpecDocument {
         if let length = given.text(interval) {
             let sentence = "every \(length)"
             let looksLikeWords = length.contains(" ") || length.first?.isLetter == true
-            if !isSchedule("@\(sentence)", session), DurationText.parseArgument(length) == nil,
-                looksLikeWords
-            {
+            let duration = DurationText.parseArgument(length)
+            if !isSchedule("@\(sentence)", session), duration == nil, looksLikeWords {
                 throw .usage(
                     "--every takes a duration such as 5m. For a schedule in words, use --schedule "
                         + "\(sentence.sanitized.shellQuoted)"
                 )
             }
             // `@every` has no unit for weeks, so convert them to days.
-            let inDays = length.contains("w") ? DurationText.parseArgument(length) : nil
-            return "@every \(inDays.map(DurationText.format) ?? length)"
+            guard let duration, length.contains("w") else { return "@every \(length)" }
+            return "@every \(DurationText.format(duration))"
         }
         return try singleStart(session)
     }

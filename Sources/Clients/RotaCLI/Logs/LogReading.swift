@@ -148,7 +148,7 @@ struct LogReading: CommandHandler {
                 next: "rota run logs \(run) -f"
             )
             do throws(Failure) {
-                var query = writer.query(from: writer.resumeOffset)
+                var query = writer.query(from: writer.prepareToResume())
                 query.follows = true
                 let request = Endpoints.log(RunID(run), query: query)
                 let response = try await session.api.stream(request, until: deadline) { bytes in

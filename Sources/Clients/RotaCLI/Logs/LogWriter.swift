@@ -64,7 +64,10 @@ final class LogWriter: Sendable {
     }
 
     /// The selected stream, or `nil` if both are printed.
-    var selectedStream: LogStreams? { streams == [.out] ? .out : streams == [.err] ? .err : nil }
+    var selectedStream: LogStreams? {
+        guard streams.count == 1 else { return nil }
+        return streams[0] == .out ? LogStreams.out : LogStreams.err
+    }
 
     /// Returns a query for the log from `offset`, in which the master filters by stream.
     func query(from offset: Int64) -> LogQuery {
@@ -105,10 +108,8 @@ final class LogWriter: Sendable {
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
     var trailer: LogTrailer? { state.withLock { $0.trailer } }
 
-    /// The offset from which to request the log after a reconnect.
-    ///
-    /// Reading this also prepares the writer to skip the lines it already has at that offset.
-    var resumeOffset: Int64 {
+    /// Returns the offset at which to reconnect, and prepares to skip the lines already seen there.
+    func prepareToResume() -> Int64 {
         state.withLock { state in
             state.receivedSinceResume = 0
             return max(0, state.lastOffset)
@@ -174,8 +175,8 @@ final class LogWriter: Sendable {
         case .output, .lines, .documents: terminal.write(Array(texts.joined()), to: .output)
         case .errors: terminal.write(Array(texts.joined()), to: .errors)
         case .items:
-            let isFirst = state.withLock { !exchange(&$0.hasPrinted, with: true) }
-            session.print(isFirst ? "{\"items\":[\n" : ",\n")
+            let hadPrinted = state.withLock { exchange(&$0.hasPrinted, with: true) }
+            session.print(hadPrinted ? ",\n" : "{\"items\":[\n")
             terminal.write(Array(texts.joined(separator: Array(",\n".utf8))), to: .output)
         }
     }

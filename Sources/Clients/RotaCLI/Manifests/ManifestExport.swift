@@ -85,11 +85,10 @@ struct ManifestExport {
         switch subject {
         case .tenant: if applySet == nil { try await addSettings() }
         case .object(let kind):
-            let objects = try await session.api.objects(of: kind)
-            manifests += objects.filter { applySet == nil || $0.head.applySet == applySet }.sorted {
-                $0.head.name < $1.head.name
-            }
-            .map { manifest(of: $0, kind) }
+            let all = try await session.api.objects(of: kind)
+            let selected = all.filter { applySet == nil || $0.head.applySet == applySet }
+            let byName = selected.sorted { $0.head.name < $1.head.name }
+            manifests += byName.map { manifest(of: $0, kind) }
         }
     }
 
@@ -103,8 +102,8 @@ struct ManifestExport {
                 "Not exported: quotas. To see them: rota tenant show \(name.sanitized) -o yaml"
             )
         }
-        let own = (tenant.value.object ?? [:]).filter {
-            $0 != TenantSpec.quotasField && $1 != "" && $1 != [:]
+        let own = (tenant.value.object ?? [:]).filter { field, value in
+            field != TenantSpec.quotasField && value != "" && value != [:]
         }
         if !own.isEmpty { manifests.append(Manifest(.tenant, name: nil, spec: .object(own))) }
     }

@@ -52,15 +52,13 @@ struct MessageCommands: CommandHandler {
         return try await report(sending.response.items, isWaiting: true)
     }
 
-    /// Prints the queued messages, after waiting for their delivery to end if `isWaiting` is set.
-    ///
-    /// The exit code is a failure only if it waited and a message was not sent.
+    /// Prints the queued messages; `isWaiting` waits for delivery, and fails if one is not sent.
     private func report(
-        _ sent: [Encoded<MessageView>],
+        _ queued: [Encoded<MessageView>],
         isWaiting: Bool
     ) async throws(Failure) -> ExitCode {
         var poller = RetryingPoller(session, session.deadline(default: .seconds(90)))
-        var messages = sent
+        var messages = queued
         for index in messages.indices where isWaiting {
             let id = messages[index].id
             while !messages[index].isFinal {
@@ -76,7 +74,8 @@ struct MessageCommands: CommandHandler {
             format.text(ofAll: messages) { "message/\($0.id)" }
                 ?? messages.map { text(of: $0.content) }.joined()
         )
-        return !isWaiting || messages.allSatisfy { $0.state == .sent } ? .done : .failed
+        let areAllSent = messages.allSatisfy { $0.state == .sent }
+        return isWaiting && !areAllSent ? .failed : .done
     }
 
     func list() async throws(Failure) {

@@ -117,28 +117,29 @@ extension ObjectNoun {
             names[index] = try await session.bareName(names[index], of: .object(kind))
         }
         let objects = try await objects(calledBy: names, session)
-        var seen: [String: (object: Object, patch: Value)] = [:]
+        var targets: [String: (object: Object, patch: Value)] = [:]
         for (name, object) in objects {
             let own = kind == .job ? session.resolvingTimes(in: patch, of: object.spec) : patch
-            seen[name] = (object, patching.completing(own, by: edits, of: object.spec))
+            targets[name] = (object, patching.completing(own, by: edits, of: object.spec))
         }
         let batch = ObjectBatch(noun: self, names: objects.map(\.name), session: session)
-        try await self.patch(batch, seen, typed: patch)
+        try await self.patch(batch, targets, typed: patch)
         for (name, object) in objects where kind == .job {
-            session.warnOfDisplayZone(in: seen[name]?.patch ?? patch, of: object.spec, named: name)
+            let applied = targets[name]?.patch ?? patch
+            session.warnOfDisplayZone(in: applied, of: object.spec, named: name)
         }
     }
 
-    /// Applies the patches in `seen`; each is `typed`, unless it was adapted to its object's spec.
+    /// Applies each target's patch, which equals `typed` unless it was adapted to the object.
     private func patch(
         _ batch: ObjectBatch,
-        _ seen: [String: (object: Object, patch: Value)],
+        _ targets: [String: (object: Object, patch: Value)],
         typed: Value
     ) async throws(Failure) {
         let session = batch.session
         var previews: [Value] = []
         func check(_ name: String) async throws(Failure) {
-            guard let (object, patch) = seen[name] else { return }
+            guard let (object, patch) = targets[name] else { return }
             previews.append(try await session.writer(kind, name).check(object, with: patch))
         }
         // Machine output shows each changed object, so dry runs collect the documents first.
@@ -146,9 +147,9 @@ extension ObjectNoun {
             try await batch.checkAll(by: check)
         }
         let committed = try await batch.commit { item in
-            item.patch = seen[item.name]?.patch
+            item.patch = targets[item.name]?.patch
             // Without a version, the master applies the patch on top of any concurrent edit.
-            if item.patch != typed { item.version = seen[item.name]?.object.head.version }
+            if item.patch != typed { item.version = targets[item.name]?.object.head.version }
         }
         var report = ChangeReport(of: batch.names.count, session)
         defer { report.finish() }
@@ -157,11 +158,11 @@ extension ObjectNoun {
                 let document = await batch.document(after: preview)
                 report.add("", object: document, as: title(preview.text("name")))
             }
-            return printDifference(committed, seen.mapValues(\.object), session)
+            return printDifference(committed, targets.mapValues(\.object), session)
         }
         // No single commit was possible. Each change may raise the versions of the later objects.
         try await batch.oneByOne(checking: check) { name throws(Failure) in
-            guard let (former, patch) = seen[name] else { return }
+            guard let (former, patch) = targets[name] else { return }
             let object =
                 name == batch.names.first ? former : try await refreshed(name, former, session)
             let change = try await session.writer(kind, name).patch(object, with: patch)

@@ -118,11 +118,9 @@ struct SpecPatch {
     /// or a master of release 0.2.0 would drop the 3. Likewise, `after.b=failed` keeps the jobs
     /// that `after` gives as a name or a list, whereas `after={…}` replaces them.
     func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
-        let whole = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
-        return Shape.mapping(fields).completing(
-            patch,
-            of: whole.removingShortForms(patch, of: present)
-        )
+        let replaced = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
+        let kept = replaced.removingShortForms(patch, of: present)
+        return Shape.mapping(fields).completing(patch, of: kept)
     }
 
     /// Parses `null` (removal) and quoted strings in the text fields that 0.2.0 read as JSON.

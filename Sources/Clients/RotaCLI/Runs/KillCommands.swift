@@ -65,7 +65,8 @@ struct KillCommands: CommandHandler {
 
     /// Kills the runs that `words` name, or all that are active in the jobs that they select.
     private func killSeveral(_ words: [String]) async throws(Failure) {
-        guard !words.isEmpty || Self.namesJobs(given) else {
+        let namesJobs = Self.namesJobs(given)
+        guard !words.isEmpty || namesJobs else {
             throw .usage("RUN is missing: the id of a run, or a job's name")
         }
         guard !given.flag("graph") else {
@@ -74,7 +75,7 @@ struct KillCommands: CommandHandler {
         var runs: [Encoded<RunView>] = []
         var endedRuns: [Encoded<RunView>] = []
         var jobs: [String] = []
-        if Self.namesJobs(given) {
+        if namesJobs {
             jobs = try await ObjectNoun(.job).chosenNames(by: words, session)
             runs = try await activeRuns(of: jobs, named: words)
         } else {
@@ -92,9 +93,7 @@ struct KillCommands: CommandHandler {
             for run in endedRuns { try warnIfUnconfirmed(of: run) }
             let titles = ObjectNoun(.job).titles(jobs.withoutDuplicates).sanitized
             let verb = Set(jobs).count == 1 ? "has" : "have"
-            return session.printNote(
-                "\(titles) \(verb) no \(Self.namesJobs(given) ? "" : "such ")active runs."
-            )
+            return session.printNote("\(titles) \(verb) no \(namesJobs ? "" : "such ")active runs.")
         }
         jobs = runs.map(\.job).withoutDuplicates
         try session.confirm("Kill \(runs.count.counted("run")) of \(ObjectNoun(.job).titles(jobs))")
@@ -107,7 +106,7 @@ struct KillCommands: CommandHandler {
             let requested = try await api.changeOnce(Endpoints.killRun(run.id, body: body)).response
             report.add("kill requested for run \(run.id)", object: requested.value, as: run.title)
         }
-        if Self.namesJobs(given) {
+        if namesJobs {
             let pause = "rota job pause " + jobs.prefix(10).joined(separator: " ").sanitized
             session.printNote("Waiting work may start now. To prevent that: \(pause)")
         }
@@ -123,13 +122,15 @@ struct KillCommands: CommandHandler {
         let all = try await ignoring(.notAllowed) {
             try await api.list(RunChoice.running.runs(of: nil))
         }
+        let wasListRefused = all == nil
         let byJob = Dictionary(grouping: all ?? [], by: \.job)
         let open = RunFilterQuery { $0.states = [OpenEnum(.open)] }
         var runs: [Encoded<RunView>] = []
         for job in jobs {
             runs += byJob[job] ?? []
-            // Ask per job if that list was refused, or to report a given name that does not exist.
-            guard byJob[job] == nil, all == nil || words.contains(job) else { continue }
+            // The request for one job reports a given name that does not exist.
+            let mayBeMistyped = byJob[job] == nil && words.contains(job)
+            guard wasListRefused || mayBeMistyped else { continue }
             runs += try await api.list(Endpoints.runsOfJob(job, query: open))
         }
         return runs
@@ -235,8 +236,8 @@ struct KillCommands: CommandHandler {
     private func cancelStarts(of name: String) async throws(Failure) -> Encoded<CancelledView> {
         let batch = Endpoints.cancelStarts(name, query: BatchQuery { $0.limit = PageLimits.items })
         var cancelled: [Encoded<TriggerView>] = []
-        // Stop at the initial total: new starts could otherwise keep this loop going forever.
-        var total: Int?
+        // New starts could keep this loop going forever, so it stops at the initial total.
+        var initialTotal: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.clearProgress() } }
         while true {
@@ -250,9 +251,9 @@ struct KillCommands: CommandHandler {
             }
             cancelled += response.items
             let left = response.left ?? 0
-            let target = total ?? (cancelled.count + left)
-            total = target
-            guard left > 0, cancelled.count < target else {
+            let total = initialTotal ?? (cancelled.count + left)
+            initialTotal = total
+            guard left > 0, cancelled.count < total else {
                 if left > 0 {
                     session.printNote(
                         "job/\(name): \(left) more starts arrived during the cancellation "

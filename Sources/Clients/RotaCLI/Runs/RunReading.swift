@@ -43,20 +43,19 @@ struct RunReading: CommandHandler {
             return try await ScheduledTimes(session: session).list()
         }
         let limit = given.number(RotaTable.limit) ?? RotaTable.defaultLimit
-        guard !given.texts(Self.states).contains(TriggerView.waiting) else {
+        let stateWords = given.texts(Self.states)
+        guard !stateWords.contains(TriggerView.waiting) else {
             return try await WaitingStarts(session: session).list()
         }
         var retentionSettings: Set<String> = []
         // State and node filters apply to single shards, and machine output lists every run.
-        let groupsShards =
-            format.isForPeople
-            && ![Self.eachShard, Self.states, Self.failed, Self.nodes].contains(where: given.has)
+        let shardOptions = [Self.eachShard, Self.states, Self.failed, Self.nodes]
+        let groupsShards = format.isForPeople && !shardOptions.contains(where: given.has)
         let rows = { table($0, groupingShards: groupsShards) }
         var seenTimes: Set<String> = []
         // The API lists runs that await approval as open, so other open runs are dropped here.
-        let wantsOnlyApprovals =
-            given.texts(Self.states).contains(RunView.approvalWord)
-            && !given.texts(Self.states).contains { OpenEnum<RunState>(text: $0) == .open }
+        let wantsAllOpen = stateWords.contains { OpenEnum<RunState>(text: $0) == .open }
+        let wantsOnlyApprovals = stateWords.contains(RunView.approvalWord) && !wantsAllOpen
         let found = try await api.list(
             each: queries().map { Endpoints.runs(query: $0) },
             by: \.id,
@@ -76,12 +75,10 @@ struct RunReading: CommandHandler {
         if runs.isEmpty, format.isForPeople {
             await NodeNotice.warnIfUnknown(nodes: given.texts(Self.nodes), session)
         }
-        if given.texts(Self.states) == [RunState.failed.word], !given.has(Self.failed),
-            format.isForPeople
-        {
+        if stateWords == [RunState.failed.word], !given.has(Self.failed), format.isForPeople {
             session.printNote("To include runs that timed out or were lost, use --failed.")
         }
-        if given.texts(Self.states).contains(RunState.skipped.word), format.isForPeople {
+        if stateWords.contains(RunState.skipped.word), format.isForPeople {
             let job = given.texts(Self.jobs).first ?? "JOB"
             session.printNote(
                 "A skipped scheduled time has no run. Try: rota run list --job \(job) --times"
@@ -144,14 +141,13 @@ struct RunReading: CommandHandler {
                 + (showsShards ? [.fixed("SHARD")] : [])
         )
         for run in runs {
+            let job = Cell(run.job, .bold)
+            let started = Cell(times.relative(run.claimed))
             var row = [
-                Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.stateWord),
-                Cell(run.node.text), Cell(times.relative(run.claimed)),
-                Cell(run.durationText),
-                Cell(run.exitText),
+                Cell(run.id.text), job, StateSign.cell(run.stateWord), Cell(run.node.text),
+                started, Cell(run.durationText), Cell(run.exitText),
             ]
             if groupingShards, let shards = run.shards {
-                let (job, started) = (row[1], row[4])
                 row = [
                     Cell((shards.failedRun ?? run.id).text), job, shards.state.cell, Cell("-"),
                     started, Cell("-"), Cell(shards.summary),
