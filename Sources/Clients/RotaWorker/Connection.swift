@@ -151,9 +151,7 @@ public struct Connection: Sendable {
             Self.failures.withLock { $0[url] = nil }
             return response
         } catch {
-            if !Task.isCancelled, (error as? ErrorResponse)?.isTransient != false {
-                Self.failures.withLock { $0[url] = .now }
-            }
+            if Self.isNodeFailure(error) { Self.failures.withLock { $0[url] = .now } }
             throw error
         }
     }
@@ -183,12 +181,18 @@ public struct Connection: Sendable {
         do {
             return try Self.document(in: await client.send(call))
         } catch {
-            if !Task.isCancelled, (error as? ErrorResponse)?.isTransient != false {
+            if Self.isNodeFailure(error) {
                 // The old client closes its connections once its other requests have ended.
                 pool.client.withLock { if $0 === client { $0 = HTTPClient() } }
             }
             throw error
         }
+    }
+
+    private static func isNodeFailure(_ error: any Error) -> Bool {
+        if Task.isCancelled { return false }
+        guard let response = error as? ErrorResponse else { return true }
+        return response.isTransient
     }
 
     private static func document(in response: HTTPClientResponse) throws -> JSON {

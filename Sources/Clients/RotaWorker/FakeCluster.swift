@@ -123,8 +123,8 @@ public final class FakeCluster: Sendable {
                 (entry.timer.state, entry.at) = ("cancelled", now)
             }
             state.entries.append(entry)
-            let result: TimerChange.Result =
-                entry.isPlaceholder ? .unknown : entry.timer.attempts > 0 ? .tooLate : .inTime
+            let timeliness: TimerChange.Result = entry.timer.attempts > 0 ? .tooLate : .inTime
+            let result = entry.isPlaceholder ? TimerChange.Result.unknown : timeliness
             return TimerChange(key: key, result: result, state: entry.timer.state)
         }
     }
@@ -222,11 +222,11 @@ public final class FakeCluster: Sendable {
         } catch let later as Later {
             (end, delay) = ("waiting", later.delay / .seconds(1))
         } catch {
-            // `retry: .never` is a negative delay. Without a request, the delay doubles from 1 s.
+            let backoff = min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
             let requestedDelay = (error as? Failed)?.retry.map { Double($0.milliseconds) / 1_000 }
-            delay =
-                requestedDelay ?? min(Self.backoffLimitSeconds, Double(1 << min(entry.retries, 30)))
-            (end, failure) = (retriesLeft > 0 && delay >= 0 ? "waiting" : "failed", error)
+            delay = requestedDelay ?? backoff
+            let isRetried = retriesLeft > 0 && delay >= 0  // `retry: .never` is a negative delay.
+            (end, failure) = (isRetried ? "waiting" : "failed", error)
         }
         state.withLock { state in
             guard let index = state.entries.firstIndex(where: { $0.identity == entry.identity })
@@ -237,7 +237,7 @@ public final class FakeCluster: Sendable {
             entry.timer.resultsIncomplete = run.isAlreadyDone.load(ordering: .relaxed)
             entry.at = state.now + (entry.timer.state == "waiting" ? delay : 0)
             entry.isPostponed = end == "waiting" && failure == nil
-            entry.retries += failure == nil ? 0 : 1
+            if failure != nil { entry.retries += 1 }
             state.entries[index] = entry
         }
         return failure

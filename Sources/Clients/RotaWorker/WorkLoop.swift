@@ -18,6 +18,8 @@ actor WorkLoop {
         var isDisowned = false
         /// Whether the shutdown cancelled the handler, rather than a node or the end of the lease.
         var isStopped = false
+
+        var isAwaitingStart: Bool { task == nil && end == nil }
     }
 
     private enum Request { case poll, report, declaration }
@@ -152,7 +154,7 @@ actor WorkLoop {
     private func step() {
         guard waiter != nil else { return }
         if shutdownAt != nil {
-            for (id, entry) in open where entry.task == nil && entry.end == nil {
+            for (id, entry) in open where entry.isAwaitingStart {
                 open[id]?.end = Self.stopped
                 needsReport = true
             }
@@ -208,7 +210,8 @@ actor WorkLoop {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : Self.retryDelay)
         let next = (node + 1) % connection.urls.count
         if request == .report, reportNode == node { reportNode = next }
-        let status = (error as? Connection.ErrorResponse)?.status ?? 0
+        let response = error as? Connection.ErrorResponse
+        let status = response?.status ?? 0
         let hasNoResponse = status == 0
         // Even with only one address, a new poll may reach another node than the silent one.
         let mayPollElsewhere = next != node || hasNoResponse
@@ -223,7 +226,7 @@ actor WorkLoop {
                 queue.call(after: Self.quickRetryDelay) { self.assumeIsolated { $0.step() } }
             }
         }
-        if (error as? Connection.ErrorResponse)?.isFromMaster == true { masterIndices.insert(node) }
+        if let response, response.isFromMaster { masterIndices.insert(node) }
         // If a master has answered here, another address may still belong to a node.
         let mayReachNode =
             masterIndices.contains(node) && masterIndices.count < connection.urls.count
@@ -285,7 +288,8 @@ actor WorkLoop {
 
     /// Sends each run's state and new output, and returns the delay until the next report.
     private func report(_ url: String) async throws -> Duration {
-        var (items, sent) = ([JSON](), [String: (bytes: Int, isAll: Bool)]())
+        var items: [JSON] = []
+        var sent: [String: (bytes: Int, hasMore: Bool)] = [:]
         // Leave room for JSON escaping, which can turn one byte into six.
         var capacity = 120_000
         for (id, entry) in open.shuffled() where !entry.isDisowned {
@@ -293,7 +297,7 @@ actor WorkLoop {
             // A run's end is reported only together with the last of its output.
             let end = isAll && capacity > 0 ? entry.end : nil
             capacity -= text.utf8.count + (end?["why"]?.text?.utf8.count ?? 0)
-            sent[id] = (text.utf8.count, isAll && end == entry.end)
+            sent[id] = (bytes: text.utf8.count, hasMore: !isAll || end != entry.end)
             let item: [String: JSON] = [
                 "run": .text(id), "fence": .integer(Int(entry.run.fence)), "at": .integer(offset),
                 "text": .text(text), "state": .text(entry.task == nil ? "started" : "running"),
@@ -314,7 +318,7 @@ actor WorkLoop {
                 continue
             }
             open[id]?.run.confirm(part.bytes)
-            if !part.isAll { pause = .zero }
+            if part.hasMore { pause = .zero }
             let lease = (reply["lease_ms"] ?? response["lease_ms"])?.duration ?? .zero
             applyReply(reply, for: id, under: Lease(start: sentAt, length: lease))
         }
@@ -344,9 +348,9 @@ actor WorkLoop {
                 open[id]?.isDisowned = true
             }
         } else if reply["cancel"] != nil {
-            if entry.task == nil, entry.end == nil { recordEnd(id, ["state": .text("cancelled")]) }
+            if entry.isAwaitingStart { recordEnd(id, ["state": .text("cancelled")]) }
             cancel(id, grace: reply["grace_ms"]?.duration)
-        } else if entry.task == nil, entry.end == nil, .now < lease.end {
+        } else if entry.isAwaitingStart, .now < lease.end {
             let run = entry.run
             open[id]?.task = Task.detached(executorPreference: threads) { @Sendable [worker] in
                 await self.recordEnd(id, Self.end(of: run, in: worker))

@@ -53,9 +53,8 @@ struct HostInstaller {
     /// Validates the options in `invocation`; a master's host also gets a node.
     init(_ invocation: Invocation, for program: MemberProgram) throws {
         programs = program == .master ? [.master, .node] : [.node]
-        givenStore =
-            invocation.flag("store") || invocation.flag("store-file")
-            ? try MemberOptions.storeURL(invocation) : nil
+        let namesStore = invocation.flag("store") || invocation.flag("store-file")
+        givenStore = namesStore ? try MemberOptions.storeURL(invocation) : nil
         let defaults = HostLayout.ofCaller
         plan.layout.settingsFolder = Self.absolute(
             invocation.text("config-folder") ?? defaults.settingsFolder
@@ -105,19 +104,18 @@ struct HostInstaller {
     /// Chooses this host's advertised address, unless the command line sets one.
     ///
     /// `seen` is the source address from which a master received this host's request, and is
-    /// preferred if this host has it. The plan's address stays unset if the choice is the host's
-    /// first address and a non-loopback IPv4 one, which members detect by themselves.
+    /// preferred if this host has it.
     mutating func chooseAddress(seen: String? = nil) throws {
         guard plan.address == nil else { return }
         // A host keeps the address with which it was set up, whichever master it asks now.
         let configured =
             installed == nil ? nil : try plan.layout.values(of: "advertise", for: .node).first
-        let seen = configured.map { SocketAddress($0)?.host } ?? seen
+        let preferred = configured.map { SocketAddress($0)?.host } ?? seen
         let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }
-        let chosen = own.first { $0.host == seen } ?? own[0]
-        if chosen != own[0] || chosen.isLoopback || chosen.host.contains(":") {
-            plan.address = chosen
-        }
+        let chosen = own.first { $0.host == preferred } ?? own[0]
+        let isIPv4 = !chosen.host.contains(":")
+        let isDetectedByMembers = chosen == own[0] && isIPv4 && !chosen.isLoopback
+        if !isDetectedByMembers { plan.address = chosen }
     }
 
     /// Runs the installer of an unpacked release, which creates the service's user.
@@ -254,10 +252,10 @@ struct HostInstaller {
 
     /// Ends a repeated command, first starting any member that the earlier one did not get to.
     func reportUnchanged() throws {
-        // This command fails only if the unit is installed but not active.
-        let line = "systemctl is-active --quiet $1 || ! systemctl cat $1 >/dev/null 2>&1"
+        let isActiveOrAbsent =
+            "systemctl is-active --quiet $1 || ! systemctl cat $1 >/dev/null 2>&1"
         let stopped = try programs.filter {
-            try mayStart && Terminal.run(line, arguments: [$0.name]) != 0
+            try mayStart && Terminal.run(isActiveOrAbsent, arguments: [$0.name]) != 0
         }
         guard stopped.isEmpty else { return try start(stopped) }
         print("✓ this host is already set up; nothing has changed")

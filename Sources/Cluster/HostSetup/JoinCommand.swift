@@ -75,9 +75,8 @@ package enum JoinCommand {
             // After one failed round, wait for a master only if the host is not already set up.
             var planned = host
             try planned.chooseAddress()
-            if (error as? JoinClient.Refusal)?.isAboutRequest != true,
-                await isMember(planned, as: program, of: invitation)
-            {
+            let isBadRequest = (error as? JoinClient.Refusal)?.isAboutRequest ?? false
+            if !isBadRequest, await isMember(planned, as: program, of: invitation) {
                 print("! the invitation was not used: \(error)")
                 try planned.reportUnchanged()
                 return 0
@@ -147,7 +146,8 @@ package enum JoinCommand {
             offeredFiles: host.givenStore == nil ? secrets.storeFiles : nil
         )
         // A member gets new keys from the store; only a new or removed host takes the offered ones.
-        let ring = found["removed"] == true ? offered : installed?.ring ?? offered
+        let wasRemoved = found["removed"] == true
+        let ring = wasRemoved ? offered : (installed?.ring ?? offered)
         print("✓ the master at \(master) and the store are reachable")
         if let scope = response.scope {
             host.plan.tags.merge(scope.tags) { $1 }

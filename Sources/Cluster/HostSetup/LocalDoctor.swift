@@ -45,9 +45,9 @@ package enum LocalDoctor {
                     + ownChecks(given).views(of: settings.name.text)
             }
         } catch {
-            let fix =
-                "\(error)".contains("Permission denied") && HostUser.ownID != 0
-                ? "sudo rota doctor --local" : "fix it, then systemctl restart \(program.name)"
+            let needsRoot = "\(error)".contains("Permission denied") && HostUser.ownID != 0
+            let restart = "fix it, then systemctl restart \(program.name)"
+            let fix = needsRoot ? "sudo rota doctor --local" : restart
             let failures = "\(error)".split(separator: "\n").map {
                 CheckResult.fail(.settings, String($0), fix: fix)
             }

@@ -36,8 +36,8 @@ package struct InstallProgress: Equatable, Sendable {
 
     package var next: Step {
         guard isListed, let base else { return .chunk(after: lastKey, base: base) }
-        let reached = base.revision < reached.revision ? reached : base  // The later of the two.
-        return reached.revision >= goal ? .finished(reached) : .changes(after: reached.revision)
+        let latest = base.revision < reached.revision ? reached : base
+        return latest.revision >= goal ? .finished(latest) : .changes(after: latest.revision)
     }
 
     /// Records a loaded chunk; `key` is its last key, or `nil` if it had no rows.

@@ -64,9 +64,8 @@ final class RecentChanges: Sendable {
             }
             state.position = last.position
             state.hasPending = hasPending
-            let isTooMuch =
-                state.bytes > Self.byteLimit || state.batches.count > Self.countLimit
-            guard isTooMuch else { return }
+            let isOverLimit = state.bytes > Self.byteLimit || state.batches.count > Self.countLimit
+            guard isOverLimit else { return }
             // Evict several batches at once, so that not every append shifts the arrays.
             var (count, left) = (0, state.bytes)
             while left > Self.byteLimit * 3 / 4

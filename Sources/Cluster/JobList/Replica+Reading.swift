@@ -48,13 +48,13 @@ extension Replica {
             let values = start.columns + [kindValue]
             return try await page(where: "\(bounds) AND deleted=0", values, limit: limit).records
         }
-        // A key of another tenant or kind is past the range (no rows) or before it (all rows).
-        let first = ObjectKey(tenant: tenant, kind: kind, name: "")
-        if let key, key.tenant != tenant || key.kind != kind, key > first { return [] }
-        let name = key.map { $0 > first ? $0.name : "" } ?? ""
+        var after = ObjectKey(tenant: tenant, kind: kind, name: "")
+        if let key, key > after { after = key }
+        let isPastRange = after.tenant != tenant || after.kind != kind
+        if isPastRange { return [] }
         return try await page(
             where: "tenant=? AND kind=? AND name>? AND deleted=0",
-            [.text(tenant), kindValue, .text(name)],
+            [.text(tenant), kindValue, .text(after.name)],
             limit: limit
         ).records
     }

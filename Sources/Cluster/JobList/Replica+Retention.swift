@@ -97,14 +97,14 @@ struct RetentionRule {
     /// `withSlack` lets the log exceed its count and byte limits by a tenth.
     func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, withSlack: Bool = false) -> Bool {
         let count = meta.nextLogged - entry.number
-        let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
+        let (countLimit, byteLimit) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
         let age = entry.at.duration(to: newest)
-        let divisor: Int64 = withSlack ? 10 : .max  // Dividing by `.max` adds no slack.
-        let isTooLarge = count > most + most / divisor || meta.logBytes > bytes + bytes / divisor
+        func tolerated(_ limit: Int64) -> Int64 { withSlack ? limit + limit / 10 : limit }
+        let isTooLarge = count > tolerated(countLimit) || meta.logBytes > tolerated(byteLimit)
         guard isTooLarge || age > settings.keptAge else { return false }
         guard let needed, entry.position.revision > needed else { return true }
         // Retain entries for a lagging member, but only up to twice the limits.
-        return count > 2 * most || meta.logBytes > 2 * bytes
+        return count > 2 * countLimit || meta.logBytes > 2 * byteLimit
     }
 
     /// Whether a tombstone is old enough to drop, and no member still needs its revision.
@@ -128,11 +128,11 @@ extension ReplicaFile {
             GROUP BY epoch, sequence ORDER BY epoch, sequence LIMIT ?
             """,
             horizon.columns + [.integer(limit)]
-        ) { ($0.revision(at: 0), Instant(unixMilliseconds: $0.integer(2))) }
+        ) { (revision: $0.revision(at: 0), at: Instant(unixMilliseconds: $0.integer(2))) }
         let expired = rows.prefix { revision, at in
             revision.map { rule.isExpired($0, deletedAt: at) } ?? false
         }
-        return expired.last?.0
+        return expired.last?.revision
     }
 }
 

@@ -55,7 +55,7 @@ struct StartCommands: CommandHandler {
         for id in ids where ids.count > 1 {
             _ = try await api.get(Endpoints.run(RunID(id)))
         }
-        guard !given.has(Self.graph) || !given.has(Repairs.again) else {
+        if given.has(Self.graph), given.has(Repairs.again) {
             throw .usage(
                 """
                 --again and --graph cannot be used together; --again already reruns downstream jobs
@@ -99,9 +99,8 @@ struct StartCommands: CommandHandler {
             }
             let job = submission.job ?? start.job
             for warning in start.warnings { session.warn("job/\(job): \(warning.text)".sanitized) }
-            if submission.job == nil, let time = start.content.scheduledTime,
-                format.isForPeople
-            {
+            let isRetry = submission.job == nil
+            if isRetry, let time = start.content.scheduledTime, format.isForPeople {
                 session.printNote("Retrying the run due \(times.withWeekday(time))")
             }
             if isWaiting {
@@ -154,10 +153,10 @@ struct StartCommands: CommandHandler {
                         + "run list --job \(name) --parts"
                 )
             }
-            let isOfChain = given.has(Self.graph) || given.has(Repairs.again)
-            if isOfChain || isShard {
+            let waitsForDownstream = given.has(Self.graph) || given.has(Repairs.again)
+            if waitsForDownstream || isShard {
                 let chains = Chains(session: session)
-                let job = isOfChain ? nil : name
+                let job = waitsForDownstream ? nil : name
                 return try await chains.waitForOutcome(of: id, only: job, deadline)
             }
             guard let next = try await nextAttempt(after: run.content, deadline) else {
@@ -220,7 +219,8 @@ struct StartCommands: CommandHandler {
         after run: RunView,
         _ deadline: Deadline
     ) async throws(Failure) -> RunID? {
-        guard !run.wentWell, run.successor == nil else { return run.successor }
+        if let successor = run.successor { return successor }
+        if run.wentWell { return nil }
         let number = run.attempt
         let time = run.scheduledTime
         let search = AttemptSearch(job: run.job, scheduledTime: time, attempt: number + 1)

@@ -103,12 +103,11 @@ struct ScheduleBatch {
             let (code, field) = (error.code.rawValue, error.field?.rawValue)
             output += Self.errorLine(code, field: field, column: error.column, error.message)
         case .success(let schedule):
-            output += (query.before == nil ? "{\"next\":[" : "{\"previous\":[").utf8
+            let isForward = query.before == nil
+            output += (isForward ? "{\"next\":[" : "{\"previous\":[").utf8
             var last = start
             for index in 0..<count {
-                let found =
-                    query.before == nil
-                    ? schedule.next(after: last) : schedule.previous(before: last)
+                let found = isForward ? schedule.next(after: last) : schedule.previous(before: last)
                 guard let found else { break }
                 if index > 0 { output.append(UInt8(ascii: ",")) }
                 output.appendText(of: found)

@@ -71,10 +71,9 @@ struct ScheduleBatchQuery {
         let unknown = members.keys.filter { !names.contains($0) }.sorted()
         for name in unknown {
             let lowercased = name.lowercased()
-            let similar = names.first { $0.count > 3 && lowercased.editDistance(to: $0) == 1 }
-            if let meant = synonyms[lowercased]
-                ?? (names.contains(lowercased) ? lowercased : similar)
-            {
+            let inOtherCase = names.first { $0 == lowercased }
+            let oneEditAway = names.first { $0.count > 3 && lowercased.editDistance(to: $0) == 1 }
+            if let meant = synonyms[lowercased] ?? inOtherCase ?? oneEditAway {
                 throw ValidationError(
                     "there is no field \(name.escapingInvisibles): did you mean \(meant)?"
                 )

@@ -292,7 +292,7 @@ package final class APIClient: Sendable {
     }
 
     /// Returns the masters to try, starting with the one that responded last.
-    private func candidates() -> [(Int, String)] {
+    private func candidates() -> [(index: Int, url: String)] {
         let (urls, first) = state.withLock { (Array($0.urls.enumerated()), $0.preferred) }
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
@@ -335,7 +335,7 @@ package final class APIClient: Sendable {
 
     private func query(_ items: [(String, String)]) -> String {
         let tenant = settings.cluster.tenant.map { [("tenant", $0)] } ?? []
-        let all = (items + tenant).map { "\($0.0)=\(PercentCoding.encode($0.1))" }
+        let all = (items + tenant).map { name, value in "\(name)=\(PercentCoding.encode(value))" }
         return all.isEmpty ? "" : "?" + all.joined(separator: "&")
     }
 

@@ -140,7 +140,8 @@ package struct Failure: Error, Equatable, Sendable {
             problem.title.isEmpty ? "\(sender) returned HTTP \(response.status)" : problem.title
         self.init(Self.code(ofStatus: response.status), title.sanitized)
         why = Self.reason(in: problem).sanitized.nonEmpty
-        next = Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized.nonEmpty
+        next = problem.hint.sanitized.nonEmpty
+        if Self.isUnknownToOldMaster(problem) { next = Self.updateMasterHint }
         if isFromProxy, response.status == 413 {
             why = "The request is larger than the proxy allows."
             next = "raise the proxy's limit; in nginx, set client_max_body_size 4m"
@@ -182,13 +183,12 @@ package struct Failure: Error, Equatable, Sendable {
         let all = errors(in: problem).map { fieldError in
             fieldError.path.isEmpty ? fieldError.detail : "\(fieldError.path): \(fieldError.detail)"
         }
-        // If the only error ends with the problem's detail, the detail is not repeated.
-        if all.count == 1, let only = all.first,
-            [only, only + "."].contains(where: { $0.hasSuffix(": " + why) })
-        {
-            return only
+        if all.count == 1, let only = all.first {
+            let endsWithDetail = only.hasSuffix(": \(why)") || "\(only).".hasSuffix(": \(why)")
+            if endsWithDetail { return only }
         }
-        if all.isEmpty || all.allSatisfy({ why.contains($0) }) { return why }
+        let isCoveredByDetail = all.allSatisfy { why.contains($0) }
+        if isCoveredByDetail { return why }
         let further = all.count > shownErrorLimit ? "; and \(all.count - shownErrorLimit) more" : ""
         let list = all.prefix(shownErrorLimit).joined(separator: "; ") + further
         return why + (why.isEmpty ? "" : " ") + "(\(list))"
@@ -197,7 +197,7 @@ package struct Failure: Error, Equatable, Sendable {
     /// Whether a master older than 0.3.0 rejected an endpoint or parameter that it does not know.
     ///
     /// Such masters send no error codes, so this matches the text of the message.
-    private static func isTooNew(for problem: ProblemView) -> Bool {
+    private static func isUnknownToOldMaster(_ problem: ProblemView) -> Bool {
         problem.code.isEmpty
             && ["There is nothing at /v1/", "There is no parameter"].contains(
                 where: problem.detail.hasPrefix

@@ -22,10 +22,9 @@ package struct Session: Sendable {
         self.invocation = invocation
         self.system = system
         settings = try Settings(invocation, system: system)
-        // Ask before a change creates a tenant, except with `--yes` or in a `tenant` command.
-        let mayCreateTenant =
+        let mayCreateTenantUnasked =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
-        let confirms = system.canPrompt && !mayCreateTenant
+        let confirms = system.canPrompt && !mayCreateTenantUnasked
         api = APIClient(settings: settings, system: system, confirmsNewTenants: confirms)
         let files = system.files
         zones = ZoneCatalog { files.zone(named: $0) }
@@ -33,13 +32,9 @@ package struct Session: Sendable {
             invocation.has(GlobalOption.utc)
             ? "UTC" : try zones.validated(invocation.text(GlobalOption.zone))
         let zone = if let asked { asked } else { MachineZone(of: system, zones).name ?? "UTC" }
-        times = TimeText(
-            now: system.clock.now,
-            zone: zone,
-            catalog: zones,
-            form: invocation.has(GlobalOption.iso)
-                ? .iso : system.terminal.isTerminal(.output) ? .relative : .absolute
-        )
+        let defaultForm: TimeText.Form = system.terminal.isTerminal(.output) ? .relative : .absolute
+        let form = invocation.has(GlobalOption.iso) ? TimeText.Form.iso : defaultForm
+        times = TimeText(now: system.clock.now, zone: zone, catalog: zones, form: form)
     }
 
     /// An API client with a long timeout, for requests in which a master waits for other members.
@@ -81,9 +76,9 @@ package struct Session: Sendable {
         let formerStatus = former?[JobView.name(of: \.status)].map { JobView.Status(lenient: $0) }
         let blocking = (formerStatus?.codedWarnings ?? [])
             .filter { $0.code == Reasons.warnings.decidedAhead.code }.map(\.text)
-        let known = (formerStatus?.warnings ?? []).filter { !blocking.contains($0) }
+        let suppressed = (formerStatus?.warnings ?? []).filter { !blocking.contains($0) }
         let warnings = status?[JobView.Status.name(of: \.warnings)]?.allStrings ?? []
-        printWarnings(warnings.filter { !known.contains($0) }, about: title)
+        printWarnings(warnings.filter { !suppressed.contains($0) }, about: title)
     }
 
     package func printWarnings(_ warnings: [String], about title: String) {

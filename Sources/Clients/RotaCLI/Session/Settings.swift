@@ -35,9 +35,8 @@ package struct Settings: Sendable {
                 next: "rota job graph JOB -o \(word)"
             )
         }
-        verbosity =
-            invocation.has(GlobalOption.quiet)
-            ? .quiet : invocation.has(GlobalOption.verbose) ? .verbose : .normal
+        let unlessQuiet: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
+        verbosity = invocation.has(GlobalOption.quiet) ? .quiet : unlessQuiet
         let color = invocation.text(GlobalOption.color)
         styler = Styler(option: color, system: system, stream: .output)
         stderrStyler = Styler(option: color, system: system, stream: .errors)
@@ -87,9 +86,8 @@ package struct Settings: Sendable {
         guard invocation.path != Dev.command.path else { return system.without([.context]) }
         let named = invocation.text(GlobalOption.context) ?? system.variable(.context)
         // A user who selects the dev context must not reach a cluster named by their variables.
-        let isSetElsewhere =
-            named == DevContextFile.contextName && system.variable(.url) != nil
-        return isSetElsewhere ? system.without(clusterVariables) : system
+        let conflictsWithDev = named == DevContextFile.contextName && system.variable(.url) != nil
+        return conflictsWithDev ? system.without(clusterVariables) : system
     }
 
     /// Returns the selected context's name, and its connection with flags and variables applied.
@@ -104,12 +102,9 @@ package struct Settings: Sendable {
         if let name {
             guard let found = file.contexts[name] else {
                 let near = name.nearest(among: file.contexts.keys.sorted())
-                throw Failure(
-                    .notFound,
-                    "There is no context \(name.quoted)",
-                    next: name == DevContextFile.contextName
-                        ? "rota dev" : near.map { "--context \($0)" } ?? "rota context list"
-                )
+                let suggestion = near.map { "--context \($0)" } ?? "rota context list"
+                let next = name == DevContextFile.contextName ? "rota dev" : suggestion
+                throw Failure(.notFound, "There is no context \(name.quoted)", next: next)
             }
             cluster = found
         }
@@ -137,8 +132,9 @@ package struct Settings: Sendable {
     /// The masters' URLs that a flag or a variable gives.
     private static func masters(_ invocation: Invocation, _ system: CommandEnvironment) -> String? {
         // In `channel add`, the last --url is the channel's, and must never receive the token.
-        invocation.texts(GlobalOption.url).dropLast(invocation.path == ["channel", "add"] ? 1 : 0)
-            .last ?? system.variable(.url)
+        var urls = invocation.texts(GlobalOption.url)
+        if invocation.path == ["channel", "add"] { urls = Array(urls.dropLast()) }
+        return urls.last ?? system.variable(.url)
     }
 
     /// Reads the CA certificates in the PEM file at `path`.

@@ -41,13 +41,10 @@ struct TimerChanges: CommandHandler {
 
         /// Returns the entry of a batch request that applies this action to `timer`.
         fileprivate func item(for timer: TimerView) -> TimerItem {
-            var item = TimerItem(
-                operation,
-                timer.key,
-                operation == .move ? moveToNow.request : TimerRequest()
-            )
-            // An application may set a failed timer anew before the user has confirmed. A master
-            // that sends no reasons is too old for this condition.
+            let request = operation == .move ? moveToNow.request : TimerRequest()
+            var item = TimerItem(operation, timer.key, request)
+            // An application may set a failed timer anew before the user has confirmed, so require
+            // the state to be unchanged. A master that sends no reasons cannot check that.
             if timer.reason != nil, timer.state != .waiting { item.expectedState = timer.state }
             return item
         }
@@ -85,20 +82,20 @@ struct TimerChanges: CommandHandler {
         let keys = given.values(Self.keys)
         let query = try TimerFilters.query(in: session)
         let hasFilter = (TimerFilters.options + [Timers.state]).contains(where: given.has)
-        // Exactly one of the two must be given: keys or filters.
-        guard keys.isEmpty == hasFilter else {
+        let hasKeys = !keys.isEmpty
+        guard hasKeys != hasFilter else {
             throw .usage(
                 "Select timers either by their keys, or with --state, --reason or another filter"
             )
         }
-        guard keys.isEmpty else { return try await perform(action, onEach: keys) }
-        guard action.operation != .rerun || query.reason == nil else {
+        if hasKeys { return try await perform(action, onEach: keys) }
+        if action.operation == .rerun, query.reason != nil {
             throw .usage(
                 "Timers that are done have no --reason. For failed ones, use rota timer retry"
             )
         }
-        let hasWaiting = query.state.map { $0 == .waiting } ?? action.states.contains(.waiting)
-        if hasWaiting, query.since != nil, query.until == nil, query.reason == nil {
+        let selectsWaiting = query.state.map { $0 == .waiting } ?? action.states.contains(.waiting)
+        if selectsWaiting, query.since != nil, query.until == nil, query.reason == nil {
             throw .usage(
                 "--since alone would select every timer that is due in the future. Add --until now"
             )

@@ -150,16 +150,14 @@ extension Session {
     ///
     /// - Throws: If the time is invalid or not after the start.
     func end(of period: PeriodOptions, from start: Instant? = nil) throws(Failure) -> Instant? {
-        guard let length = invocation.duration(period.length) else {
-            guard let text = invocation.text(period.end.option),
-                let end = try time(period.end, from: start)
-            else { return nil }
-            guard end > (start ?? times.now) else {
-                let mistake = start == nil ? "in the past" : "not after --from"
-                throw .usage("--until is \(text.quoted), which is \(mistake). Use a later time")
-            }
-            return end
+        if let length = invocation.duration(period.length) { return (start ?? times.now) + length }
+        guard let text = invocation.text(period.end.option),
+            let end = try time(period.end, from: start)
+        else { return nil }
+        guard end > (start ?? times.now) else {
+            let mistake = start == nil ? "in the past" : "not after --from"
+            throw .usage("--until is \(text.quoted), which is \(mistake). Use a later time")
         }
-        return (start ?? times.now) + length
+        return end
     }
 }

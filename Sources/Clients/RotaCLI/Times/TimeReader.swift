@@ -38,7 +38,7 @@ package struct TimeReader: Sendable {
         guard let first = words.first else { return nil }
         if words == [Self.nowKeyword] { return now }
         if let instant = parseRelative(words, looking: direction) { return instant }
-        let weekday = Self.weekdays.firstIndex { [$0[...], $0.prefix(3)].contains(first[...]) }
+        let weekday = Self.weekdays.firstIndex { $0 == first || String($0.prefix(3)) == first }
         let clock = words.dropFirst(weekday == nil ? 0 : 1)
         if clock.count <= 1, let time = Self.timeOfDay(clock.first ?? "0:00") {
             guard let start else { return nearest(time, on: weekday, to: now, looking: direction) }
@@ -65,18 +65,20 @@ package struct TimeReader: Sendable {
         let words = inTwentyFourHours(text.lowercased()).split(whereSeparator: \.isWhitespace)
             .filter { $0 != "at" }
         let isDayLast = words.count == 2 && timeOfDay(String(words[0])) != nil
-        return (isDayLast ? words.reversed() : words).flatMap {
-            $0.first?.isNumber == true
-                ? $0.split(separator: "t", omittingEmptySubsequences: false) : [$0]
-        }.map(String.init)
+        let dayFirst: [Substring] = isDayLast ? Array(words.reversed()) : words
+        return dayFirst.flatMap { word -> [String] in
+            guard let first = word.first, first.isNumber else { return [String(word)] }
+            return word.split(separator: "t", omittingEmptySubsequences: false).map { String($0) }
+        }
     }
 
     /// Rewrites times such as `9pm` and `noon` in 24-hour notation.
     private static func inTwentyFourHours(_ text: String) -> String {
         text.replacing("noon", with: "12:00").replacing(/^midnight$/, with: "0:00")
             .replacing(/(^| )(0?[1-9]|1[0-2])(:[0-9]{2})? ?([ap])m/) { match in
-                let hour = (Int(match.2) ?? 0) % 12 + (match.4 == "p" ? 12 : 0)
-                return " \(hour)\(match.3 ?? ":00")"
+                let (_, _, hourText, minutes, halfOfDay) = match.output
+                let hour = (Int(hourText) ?? 0) % 12 + (halfOfDay == "p" ? 12 : 0)
+                return " \(hour)\(minutes ?? ":00")"
             }
     }
 
