@@ -97,20 +97,21 @@ final class ReplicaFile {
         try connection.addTenantsToOutlines()
         let sums = try connection.bucketSums()
         let file = ReplicaFile(connection: connection, meta: meta, sums: sums)
-        let end = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
+        let lastLogged = try connection.logEntries("ORDER BY number DESC LIMIT 1").first
         // If the log has no unapplied batch, it must end where the objects do, or it is damaged.
-        guard let end, end.number >= meta.nextLogged else {
-            let logEnd = end?.position ?? meta.horizon
+        guard let lastLogged, lastLogged.number >= meta.nextLogged else {
+            let logEnd = lastLogged?.position ?? meta.horizon
             return logEnd == meta.position ? file : nil
         }
         // The process ended before the objects were written; the log has all that they need.
-        let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)
-        let isValid = ahead.allSatisfy { ChainRule.validationError(in: $0) == nil }
-        guard ahead.count == Int(end.number + 1 - meta.nextLogged), isValid else { return nil }
+        let numbers = meta.nextLogged..<lastLogged.number + 1
+        let unapplied = try connection.batches(numbers, after: meta.position)
+        let isValid = unapplied.allSatisfy { ChainRule.validationError(in: $0) == nil }
+        guard unapplied.count == numbers.count, isValid else { return nil }
         let sql = "SELECT sum(length(records)) FROM log WHERE number>=?"
         let bytes = try connection.integer(sql, [.integer(meta.nextLogged)])
-        file.meta.advance(over: ahead, bytes: bytes)
-        for batch in ahead { file.pending.add(batch) }
+        file.meta.advance(over: unapplied, bytes: bytes)
+        for batch in unapplied { file.pending.add(batch) }
         return file
     }
 

@@ -90,7 +90,8 @@ package struct Principal: Equatable, Sendable {
 
     /// The tenant to use when a request does not name one.
     package var defaultTenant: String {
-        role(in: "default") == nil ? roles.keys.min() ?? "default" : "default"
+        if role(in: "default") != nil { return "default" }
+        return roles.keys.min() ?? "default"
     }
 
     /// The caller's effective role in `tenant`; `nil` if the tenant is invisible to the caller.
@@ -111,10 +112,11 @@ package struct Principal: Equatable, Sendable {
         case .role(let needed) where role < needed,
             .roleOrApp(let needed) where role < needed && role != .worker:
             throw Problem.roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
-        case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
-            throw Problem.roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
-        // The role suffices, but a caller that is limited to one app may not use it.
-        case .clusterRole:
+        case .clusterRole(let needed):
+            guard let clusterRole, clusterRole >= needed else {
+                throw Problem.roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
+            }
+            // The role suffices, but a caller that is limited to one app may not use it.
             if let app = filter(in: tenant).app { throw Problems.apps.tokenForApp(app) }
         case .cluster where !isMember:
             throw Problems.callers.membersOnly(name, role.word)

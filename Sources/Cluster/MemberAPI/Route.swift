@@ -99,10 +99,9 @@ package struct Route: Sendable {
 
     /// Rejects an `If-Match` version if the route addresses no single object (RFC 9110, 13.1.1).
     private func checkConditions(of request: HTTPRequest) throws {
-        guard let text = request.header("if-match"), text != "*", !pattern.contains("{name}") else {
-            return
-        }
-        throw Problems.requests.ifMatchNotHere(method, pattern)
+        guard let version = request.header("if-match"), version != "*" else { return }
+        let addressesOneObject = pattern.contains("{name}")
+        guard addressesOneObject else { throw Problems.requests.ifMatchNotHere(method, pattern) }
     }
 
     private func unknownParameterError(_ name: String) -> Problem {
@@ -152,9 +151,8 @@ package struct Route: Sendable {
         }
         let type = header.prefix { $0 != ";" }.lowercased().filter { !$0.isWhitespace }
         let unspecified = ["", "application/x-www-form-urlencoded", "text/plain"]
-        guard !unspecified.contains(type), !type.hasSuffix("/json"), !type.hasSuffix("+json") else {
-            return
-        }
+        let isJSON = type.hasSuffix("/json") || type.hasSuffix("+json")
+        if isJSON || unspecified.contains(type) { return }
         throw Problems.requests.mediaTypeWrong(String(type.prefix(80)).sanitized)
     }
 }

@@ -89,20 +89,20 @@ package struct Router: Sendable {
         _ open: OpenResponse
     ) async throws -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
-        var others: Set<String> = []  // The other methods that this path allows.
+        var otherMethods: Set<String> = []
         let path = PathPattern(request.path)
         for index in patterns.indices {
             guard let captures = patterns[index].match(path) else { continue }
             let route = routes[index]
             guard route.method == method else {
-                others.insert(route.method)
+                otherMethods.insert(route.method)
                 continue
             }
             return try await call(route, request, captures, open)
         }
         // Do not reveal to unauthenticated callers which paths exist.
         guard try await identify(request) != .anonymous else { throw Self.notSignedIn }
-        guard others.isEmpty else { return Self.wrongMethod(request, others) }
+        guard otherMethods.isEmpty else { return Self.wrongMethod(request, otherMethods) }
         if request.path.hasPrefix("/v1/work:") {
             throw Problems.requests.workersAskNodes()
         }
@@ -128,7 +128,9 @@ package struct Router: Sendable {
             try await identify(request)
         }
         let wanted = captures["tenant"] ?? request.parameter("tenant")
-        let tenant = wanted == "*" ? principal.defaultTenant : wanted ?? principal.defaultTenant
+        let wantsAllTenants = wanted == "*"
+        let namedTenant = wantsAllTenants ? nil : wanted
+        let tenant = namedTenant ?? principal.defaultTenant
         try principal.require(route.access, in: tenant)
         let filter = principal.filter(in: tenant)
         try Self.require([captures["name"], request.parameter("job")], within: filter, route)
@@ -137,7 +139,7 @@ package struct Router: Sendable {
             request: request,
             principal: principal,
             tenant: tenant,
-            isForAllTenants: wanted == "*" && principal.clusterRole != nil && !filter.isLimited,
+            isForAllTenants: wantsAllTenants && principal.clusterRole != nil && !filter.isLimited,
             captures: captures,
             body: try route.document(of: request)
         )
@@ -171,10 +173,9 @@ package struct Router: Sendable {
         within filter: AppFilter,
         _ route: Route
     ) throws {
-        guard let app = filter.app, case .role = route.access,
-            !names.compactMap(\.self).allSatisfy(filter.admits)
-        else { return }
-        throw Problems.apps.tokenForApp(app)
+        guard let app = filter.app, case .role = route.access else { return }
+        let isWithinApp = names.compactMap(\.self).allSatisfy(filter.admits)
+        guard isWithinApp else { throw Problems.apps.tokenForApp(app) }
     }
 
     /// Rejects an invalid tenant name, and `*` on a route that cannot list all tenants.
@@ -183,10 +184,8 @@ package struct Router: Sendable {
         _ principal: Principal,
         _ route: Route
     ) async throws {
-        // A name is accepted at once if it is valid or the caller has a role in that tenant.
-        guard let tenant, principal.roles[tenant] == nil, !ObjectKey.isValid(name: tenant) else {
-            return
-        }
+        guard let tenant else { return }
+        if principal.roles[tenant] != nil || ObjectKey.isValid(name: tenant) { return }
         if tenant == "*" {
             if route.listsAllTenants { return }
             throw Problems.requests.oneTenantOnly()

@@ -55,9 +55,9 @@ enum WrittenNumbers {
         }
     }
 
-    /// Returns `read` with each 0 replaced by the string "-0" where `written` has that.
-    static func keepingMinusZeros(of written: Value, in read: Value) -> Value {
-        switch (read, written) {
+    /// Returns `parsed` with each 0 replaced by the string "-0" where `written` has that.
+    static func keepingMinusZeros(of written: Value, in parsed: Value) -> Value {
+        switch (parsed, written) {
         case (.integer(0), .string("-0")): written
         case (.array(let items), .array(let others)):
             .array(zip(items, others).map { keepingMinusZeros(of: $1, in: $0) })
@@ -67,7 +67,7 @@ enum WrittenNumbers {
                     keepingMinusZeros(of: written, in: value)
                 }
             )
-        default: read
+        default: parsed
         }
     }
 
@@ -76,11 +76,11 @@ enum WrittenNumbers {
     /// - Complexity: O(bytes of the body) if an error is about a value, else O(errors).
     static func restoringSpelling(in problem: Problem, as body: [UInt8]) -> Problem {
         guard problem.errors.contains(where: { $0.detail.contains(valuePrefix) }),
-            let read = JSON.parseIfValid(body), let written = Self.read(body)
+            let document = JSON.parseIfValid(body), let written = Self.read(body)
         else { return problem }
         var reason = problem.reason
         let errors = problem.errors.map { fieldError in
-            guard case .number(let number)? = read.value(at: fieldError.pointer),
+            guard case .number(let number)? = document.value(at: fieldError.pointer),
                 let text = written.value(at: fieldError.pointer)?.string
             else { return fieldError }
             let parsed = "\(number)"

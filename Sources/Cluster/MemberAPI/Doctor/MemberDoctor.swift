@@ -55,25 +55,24 @@ package struct MemberDoctor: Sendable {
 
     /// Repeats these checks and `more` until cancelled, and stores those that fail twice in a row.
     package func keepChecking(_ more: () async -> [CheckResult]) async {
-        var suspects: [FailedCheck] = []  // The failures of the previous round.
-        // Whether the store may hold a report to clear, as from a previous process of this member.
-        var hasReport = true
+        var lastFailures: [FailedCheck] = []
+        var mayHaveStoredReport = true  // A previous process of this member may have left one.
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = logUnreadableEntries()
         await monitor.loop(.selfCheck, every: settings.timings.selfCheck) {
-            let results = await checkResults(probing: Self.selfCheckPeers, relays: true, more)
+            let peerCount = Self.selfCheckPeers
+            let results = await checkResults(probing: peerCount, addingPeerFailures: true, more)
             let failures = results.compactMap { $0.failure(foundBy: settings.name) }
-            let former = suspects
-            suspects = []  // It is set again below, once the report is stored.
             let lasting = failures.filter { failure in
-                former.contains { $0.member == failure.member && $0.name == failure.name }
+                lastFailures.contains { $0.member == failure.member && $0.name == failure.name }
             }
-            guard hasReport || !failures.isEmpty else { return }
-            hasReport = true
+            lastFailures = []  // It is set again below, once the report is stored.
+            guard mayHaveStoredReport || !failures.isEmpty else { return }
+            mayHaveStoredReport = true
             // If this throws, the next round starts afresh; a store outage is reported separately.
             try await store.report(lasting, by: settings.name, at: SystemClock.wall)
-            hasReport = !lasting.isEmpty
-            suspects = failures
+            mayHaveStoredReport = !lasting.isEmpty
+            lastFailures = failures
         }
         _ = await (watching, reviewing)
     }
@@ -97,20 +96,19 @@ package struct MemberDoctor: Sendable {
     private func watchSelfCheck() async {
         // Use a separate name, so that the self-check's last report is not overwritten.
         let reporter = NodeName("\(settings.name)/watch")
-        var rounds = 0  // The consecutive rounds that found the self-check broken.
+        var wasBroken = false
         await monitor.loop(.selfCheckWatch, every: settings.timings.selfCheck) {
             let isBroken = monitor.failures[.loop(BackgroundLoop.selfCheck.rawValue)] != nil
-            let former = rounds
-            if isBroken { rounds = 0 }  // The count restarts if the report below throws.
-            guard isBroken || former > 0 else { return }
+            guard isBroken || wasBroken else { return }
             // Failures are reported from the second stored round on; an empty report clears them.
-            let checkResults = isBroken && former > 0 ? monitor.checkResults : []
+            let checkResults = isBroken && wasBroken ? monitor.checkResults : []
+            if isBroken { wasBroken = false }  // This round does not count if the report throws.
             try await store.report(
                 checkResults.compactMap { $0.failure(foundBy: settings.name) },
                 by: reporter,
                 at: SystemClock.wall
             )
-            rounds = isBroken ? former + 1 : 0
+            wasBroken = isBroken
         }
     }
 
@@ -126,10 +124,10 @@ package struct MemberDoctor: Sendable {
 
     private func checkResults(
         probing peerCount: Int,
-        relays: Bool = false,
+        addingPeerFailures: Bool = false,
         _ more: () async -> [CheckResult]
     ) async -> [CheckResult] {
-        async let ports = ports(of: peerCount, relays: relays)
+        async let ports = ports(of: peerCount, addingTheirFailures: addingPeerFailures)
         async let proxies = settings.proxy.checkResults()
         let own =
             CheckResult.ofHost(folder: settings.dataFolder)
@@ -147,9 +145,7 @@ package struct MemberDoctor: Sendable {
     }
 
     /// Checks that the next `peerCount` members by name respond over HTTP and gossip.
-    ///
-    /// With `relays`, the result includes their failing activities.
-    private func ports(of peerCount: Int, relays: Bool) async -> [CheckResult] {
+    private func ports(of peerCount: Int, addingTheirFailures: Bool) async -> [CheckResult] {
         let present = gossip.members.filter { $0.isEphemeral ? $0.state == .alive : $0.isPresent }
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
@@ -166,16 +162,18 @@ package struct MemberDoctor: Sendable {
                 fix: Reasons.checks.checkThere(peer.name)
             )
         }
-        let relayed = peers.flatMap { peer -> [CheckResult] in
-            guard relays, case .success(let response)? = replies[peer.name] else { return [] }
+        let success = CheckResult.ok(.ports, "it reaches the other members")
+        let own = failures.isEmpty ? [success] : failures
+        guard addingTheirFailures else { return own }
+        let theirFailures = peers.flatMap { peer -> [CheckResult] in
+            guard case .success(let response)? = replies[peer.name] else { return [] }
             return (Self.findings(in: response)?.items ?? []).compactMap { finding in
                 finding.reason.map {
                     CheckResult.fail(.background, $0, fix: finding.fix).about(peer.name)
                 }
             }
         }
-        return (failures.isEmpty ? [.ok(.ports, "it reaches the other members")] : failures)
-            + relayed
+        return own + theirFailures
     }
 }
 

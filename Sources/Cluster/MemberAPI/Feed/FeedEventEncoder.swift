@@ -23,7 +23,8 @@ struct FeedEventEncoder {
         let record =
             watcher.seesPingUUIDs(in: record.key.tenant) ? record : PingUUID.hidden(in: record)
         let body = record.isDeleted ? nil : BodyMembers(record.body)
-        guard record.isDeleted || body?.hasUniqueNames == true else {
+        let canCopyBody = body?.hasUniqueNames == true
+        guard record.isDeleted || canCopyBody else {
             bytes += JSON.bytes(
                 .object([
                     "type": .string(type),
@@ -86,15 +87,13 @@ struct FeedEventEncoder {
         bytes.append(UInt8(ascii: "\""))
         bytes += day.text
         let second = milliseconds / 1_000 % 86_400
-        bytes.append(UInt8(ascii: "T"), second / 3_600)
-        bytes.append(UInt8(ascii: ":"), second / 60 % 60)
-        bytes.append(UInt8(ascii: ":"), second % 60)
+        bytes.append(UInt8(ascii: "T"), twoDigits: second / 3_600)
+        bytes.append(UInt8(ascii: ":"), twoDigits: second / 60 % 60)
+        bytes.append(UInt8(ascii: ":"), twoDigits: second % 60)
         let fraction = milliseconds % 1_000
         if fraction != 0 {
-            bytes.append(UInt8(ascii: "."))
-            bytes.append(UInt8(0x30 + fraction / 100))
-            bytes.append(UInt8(0x30 + fraction / 10 % 10))
-            bytes.append(UInt8(0x30 + fraction % 10))
+            bytes.append(UInt8(ascii: "."), twoDigits: fraction / 10)
+            bytes.append(UInt8(ascii: "0") + UInt8(fraction % 10))
         }
         bytes.append(UInt8(ascii: "Z"))
         bytes.append(UInt8(ascii: "\""))
@@ -113,11 +112,10 @@ extension [UInt8] {
         append(UInt8(ascii: "\""))
     }
 
-    /// Appends `separator`, then `number` as two digits.
-    fileprivate mutating func append(_ separator: UInt8, _ number: Int64) {
+    fileprivate mutating func append(_ separator: UInt8, twoDigits number: Int64) {
         append(separator)
-        append(UInt8(0x30 + number / 10))
-        append(UInt8(0x30 + number % 10))
+        append(UInt8(ascii: "0") + UInt8(number / 10))
+        append(UInt8(ascii: "0") + UInt8(number % 10))
     }
 
     fileprivate mutating func append(_ revision: Revision) {
@@ -132,7 +130,7 @@ extension [UInt8] {
         let start = count
         var rest = number
         repeat {
-            append(UInt8(0x30 + rest % 10))
+            append(UInt8(ascii: "0") + UInt8(rest % 10))
             rest /= 10
         } while rest > 0
         self[start...].reverse()

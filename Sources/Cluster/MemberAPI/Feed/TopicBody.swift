@@ -120,34 +120,32 @@ final class TopicBody: HTTPBodyStream {
             text.append(record, type: item.type, resumable: position, to: &bytes)
             form.close(&bytes)
         }
-        // Advance to `resumePoint`; stay silent if there are no events and it was reached already.
-        let isSilent = state.withLock { state in
-            defer {
-                if let resumePoint { state.position.list = max(state.position.list, resumePoint) }
-            }
-            return bytes.isEmpty && state.position.list == resumePoint
+        let wasAtResumePoint = state.withLock { state in
+            let reached = state.position.list
+            if let resumePoint { state.position.list = max(reached, resumePoint) }
+            return reached == resumePoint
         }
-        return bytes.isEmpty && !isSilent ? bookmark() : bytes
+        guard bytes.isEmpty else { return bytes }
+        return wasAtResumePoint ? [] : bookmark()
     }
 
     /// Encodes the requested events of `batch` that were not yet sent, and advances the position.
     private func runs(_ batch: RunEventBatch) -> [UInt8] {
-        let skipped = state.withLock { state in
+        let alreadySent = state.withLock { state in
             state.position.runs == batch.position ? state.position.delivered : 0
         }
         var bytes: [UInt8] = []
-        for (index, event) in batch.events.enumerated().dropFirst(skipped) {
+        for (index, event) in batch.events.enumerated().dropFirst(alreadySent) {
             let position = state.withLock { state in
                 state.position.runs = batch.position
                 // A count of 0 means that the whole batch was delivered.
                 state.position.delivered = index + 1 < batch.events.count ? index + 1 : 0
                 return state.position
             }
-            guard topics.matches(event), tenants?.contains(event.name.tenant) != false,
+            let isWatchedTenant = tenants?.contains(event.name.tenant) ?? true
+            guard topics.matches(event), isWatchedTenant,
                 watcher.filter(in: event.name.tenant).admits(event.name.name)
-            else {
-                continue
-            }
+            else { continue }
             bytes += change(.put, event.kind, event.view, at: position)
         }
         return bytes

@@ -44,7 +44,7 @@ struct LogLocator {
             }
             // A run lost with its host may have written nothing, so its shared log counts as empty.
             guard run.state == .lost, !proxy.isPresent(run.node), var log = sharedLog(of: run),
-                await ifAvailable({ try await log.isAwaited() }) == false
+                await log.cannotGrow()
             else { throw error }
             log.location = .abandoned
             return (log, RemoteLog.emptyPage)
@@ -56,9 +56,7 @@ struct LogLocator {
         guard var log = sharedLog(of: run) else { return nil }
         do throws(LogError) {
             let page = try await log.head(of: run.id)
-            if !page.isComplete, await ifAvailable({ try await log.isAwaited() }) == false {
-                log.location = .abandoned
-            }
+            if !page.isComplete, await log.cannotGrow() { log.location = .abandoned }
             return (log, page)
         } catch .noSuchLog {
             return nil
@@ -82,11 +80,11 @@ struct LogLocator {
     /// Tries the node that ran `run` and then the copies, or the copies first if that node is down.
     private func findOnNodes(_ run: RunRecord, asksAbsentNode: Bool) async throws -> Found {
         let isAbsent = proxy.members().contains { $0.name == run.node && !$0.isPresent }
-        var found: Found?
+        var copied: Found?
         if isAbsent {
             // A call to a host that no longer exists ends only with the timeout.
-            found = await copy(of: run)
-            if let found, found.page.isComplete || !asksAbsentNode { return found }
+            copied = await copy(of: run)
+            if let copied, copied.page.isComplete || !asksAbsentNode { return copied }
             guard asksAbsentNode else { throw Problems.logs.logNodeDown(run.id, run.node) }
         }
         do {
@@ -97,9 +95,9 @@ struct LogLocator {
                 throw Self.problem(error, of: run, in: own)
             }
         } catch {
-            if !isAbsent { found = await copy(of: run) }
-            guard let found else { throw error }
-            return found
+            if !isAbsent { copied = await copy(of: run) }
+            guard let copied else { throw error }
+            return copied
         }
     }
 

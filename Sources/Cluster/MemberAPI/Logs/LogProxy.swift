@@ -84,27 +84,26 @@ package struct LogProxy: Sendable {
     /// The end of what `run` printed, without Rota's notes; waits briefly for the log to be closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...Self.outputRetries {
-            // `first`, a minimal first page, tells where the log ends and whether it is closed.
-            guard let (log, first) = await ifSuccessful({ try await locator.find(run) }),
-                first.isComplete || log.location == .abandoned || round == Self.outputRetries
-            else {
-                // The log is missing or still open, so try again while its node is alive.
-                guard members().contains(where: { $0.name == run.node && $0.state == .alive })
-                else { break }
-                await Task.pause(for: .milliseconds(50 * round))
-                continue
+            if let (log, head) = await ifSuccessful({ try await locator.find(run) }) {
+                let isFinal = head.isComplete || log.location == .abandoned
+                if isFinal || round == Self.outputRetries {
+                    return await tail(of: run.id, in: log, end: head.end, limit: limit)
+                }
             }
-            let start = max(0, first.end - Int64(limit))
-            let page = await ifAvailable {
-                try await log.read(run.id, from: start, limit: 2 * limit)
-            }
-            let bytes = (page?.lines ?? []).map(\.line).filter { $0.stream != .note }.flatMap(
-                \.printed
-            )
-            return (first.end > limit ? "…\n" : "")
-                + String(decoding: bytes.suffix(limit), as: UTF8.self)
+            // The log is missing or still open, so try again while its node is alive.
+            let isNodeAlive = members().contains { $0.name == run.node && $0.state == .alive }
+            guard isNodeAlive else { break }
+            await Task.pause(for: .milliseconds(50 * round))
         }
         return ""
+    }
+
+    private func tail(of run: RunID, in log: RemoteLog, end: Int64, limit: Int) async -> String {
+        let start = max(0, end - Int64(limit))
+        let page = await ifAvailable { try await log.read(run, from: start, limit: 2 * limit) }
+        let taskLines = (page?.lines ?? []).map(\.line).filter { $0.stream != .note }
+        let bytes = taskLines.flatMap(\.printed)
+        return (end > limit ? "…\n" : "") + String(decoding: bytes.suffix(limit), as: UTF8.self)
     }
 
     /// The last line that `run` printed; `nil` if there is none or its log is unavailable.

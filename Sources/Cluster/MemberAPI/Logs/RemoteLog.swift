@@ -47,13 +47,16 @@ struct RemoteLog: LogReader {
             return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
         }
         // At the end of a shared log that can no longer grow, complete it with a note.
-        guard shared != nil, !page.isComplete, page.next >= page.end,
-            await ifAvailable({ try await isAwaited() }) == false
-        else { return page }
+        let isLastPage = page.next >= page.end
+        guard shared != nil, !page.isComplete, isLastPage, await cannotGrow() else { return page }
         let text = "\(node) did not finish this log; the log store has it up to byte \(page.end)"
-        let now = SystemClock.wall
-        return Self.completing(page, from: offset, note: text, evenIfEmpty: true, at: now)
+        let hasOutput = page.next > offset
+        let needsNote = hasOutput || page.end == 0
+        return Self.completing(page, note: needsNote ? text : nil, at: SystemClock.wall)
     }
+
+    /// Whether the log is known to be no longer awaited; `false` if that cannot be determined.
+    func cannotGrow() async -> Bool { await ifAvailable({ try await isAwaited() }) == false }
 
     /// Fetches the smallest first page, which gives the log's length and whether it is complete.
     func head(of run: RunID, timeout: Duration = readTimeout) async throws(LogError) -> LogPage {
@@ -118,21 +121,17 @@ struct RemoteLog: LogReader {
             \(holder), which holds this log, does not respond; \(node) has a copy up to byte \
             \(page.end)
             """
-        return completing(page, from: offset, note: text, at: now)
+        let hasOutput = page.next > offset
+        return completing(page, note: hasOutput ? text : nil, at: now)
     }
 
-    private static func completing(
-        _ page: LogPage,
-        from offset: Int64,
-        note text: String,
-        evenIfEmpty: Bool = false,
-        at now: Instant
-    ) -> LogPage {
-        // Add the note only if this page has output, or to an empty log if `evenIfEmpty` is set.
-        let addsNote = page.next > offset || (evenIfEmpty && page.end == 0)
-        let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
+    private static func completing(_ page: LogPage, note: String?, at now: Instant) -> LogPage {
+        var lines = page.lines
+        if let note {
+            lines.append((page.end, LogLine(stream: .note, at: now, text: Array(note.utf8))))
+        }
         return LogPage(
-            lines: page.lines + (addsNote ? [(page.end, note)] : []),
+            lines: lines,
             next: page.next,
             end: page.end,
             isComplete: true,

@@ -164,15 +164,15 @@ package struct TimerRoutes: Sendable {
         let timer = try await operations.timers.timer(path.key, of: path.job, as: caller)
         let now = SystemClock.wall
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: path.job)
-        let later = timer.at > now ? timer.at : nil
-        var wait = timer.state == .waiting ? await wait(key, later, timer.plan.build) : nil
+        let futureTime = timer.at > now ? timer.at : nil
+        var obstacle = timer.state == .waiting ? await wait(key, futureTime, timer.plan.build) : nil
         // What is ahead of a timer now says little about when it is due.
-        if later == nil,
+        if futureTime == nil,
             let other = try await operations.timers.timer(aheadOf: timer, of: path.job, as: caller)
         {
-            wait = other.obstacleInGroup(at: now, wait: wait)
+            obstacle = other.obstacleInGroup(at: now, wait: obstacle)
         }
-        var view = TimerView(timer, of: path.job, at: now, wait: wait)
+        var view = TimerView(timer, of: path.job, at: now, wait: obstacle)
         view.runs = timer.attempts.map { RunView(timer.record(of: $0)) }
         if timer.state == .running, let run = timer.run,
             let progress = await logs.facts(of: timer.record(of: run))?.progress
@@ -188,7 +188,7 @@ package struct TimerRoutes: Sendable {
         let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: request.path)
         let job = try await operations.timers.jobOfTimers(key.name, as: caller(request.call))
         let counts = try await operations.editor.timerSummary().jobs[job]?.counts ?? [:]
-        let start = try request.query.page.cursor.map(TimerCursor.init)
+        let resumed = try request.query.page.cursor.map(TimerCursor.init)
         let wanted = request.query.state?.known
         let now = SystemClock.wall
         let limit = request.query.page.limit ?? 100
@@ -198,27 +198,31 @@ package struct TimerRoutes: Sendable {
         // The states are read in turn, so a timer that changes meanwhile could be met twice.
         var seen = Set<TimerKey>()
         // A state's timers are ordered by time, so reading can begin just before `since`.
-        let first = query.since.map {
+        let beforeSince = query.since.map {
             TimerPosition(at: $0 - .milliseconds(1), keyHash: TimerHash(0))
         }
-        // Begin at the cursor's state, if any, and read the wanted states until the page is full.
-        for state in TimerCursor.order.drop(while: { !(start?.state).isNil(or: $0) })
-        where wanted.isNil(or: state) && page.next == nil {
+        var states = TimerCursor.order[...]
+        if let resumed { states = states.drop(while: { $0 != resumed.state }) }
+        for state in states where wanted.isNil(or: state) {
+            guard page.next == nil else { break }  // The page is full.
             // The `reason` filter matches failures, and done or cancelled timers have none.
             if query.reason != nil, state == .done || state == .cancelled { continue }
             let isFiltered = query.reason != nil || query.prefix != nil || query.group != nil
             try await operations.timers.readTimers(
                 of: job,
                 state,
-                after: start?.state == state ? start?.position : first,
+                after: resumed?.state == state ? resumed?.position : beforeSince,
                 expecting: isFiltered ? .max : limit
             ) { timer in
                 guard timer.at <= (query.until ?? .endOfTime) else { return false }
                 let cursor = TimerCursor(timer).text
                 guard budget.spend(timer.plan.data.byteCount) else { return page.end() }
-                return query.selects(timer) && seen.insert(timer.id.key).inserted
-                    ? page.add(TimerView(listing: timer, of: key.name, at: now), cursor: cursor)
-                    : page.skip(bytes: Self.recordBytes + timer.plan.data.byteCount, cursor: cursor)
+                if query.selects(timer), seen.insert(timer.id.key).inserted {
+                    let view = TimerView(listing: timer, of: key.name, at: now)
+                    return page.add(view, cursor: cursor)
+                }
+                let skippedBytes = Self.recordBytes + timer.plan.data.byteCount
+                return page.skip(bytes: skippedBytes, cursor: cursor)
             }
         }
         var more = TimerCounts()

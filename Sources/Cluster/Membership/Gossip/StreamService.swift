@@ -34,7 +34,7 @@ actor StreamService {
     /// The deadline of each open stream, by ticket.
     var open: [UInt64: Readiness] = [:]
     private var lastTicket: UInt64 = 0
-    private var snapshotsServed = 0  // How many are being sent right now.
+    private var snapshotsInProgress = 0
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -169,11 +169,11 @@ actor StreamService {
         base: Position?,
         over pipe: inout StreamPipe
     ) async throws(GossipStreamError) {
-        guard snapshotsServed < Self.snapshotLimit else {
+        guard snapshotsInProgress < Self.snapshotLimit else {
             return try await pipe.send(reply: .busy)
         }
-        snapshotsServed += 1
-        defer { snapshotsServed -= 1 }
+        snapshotsInProgress += 1
+        defer { snapshotsInProgress -= 1 }
         if let base, let horizon = await horizon(ifLacking: base) {
             return try await pipe.send(reply: .compacted(oldest: horizon))
         }

@@ -212,7 +212,7 @@ package final class KeyManager: Sendable {
         let isCurrent = record?.isDeleted == false && record?.body == document.body
         // A new process commits even if nothing has changed, to prove to others which store it has.
         if isCurrent, !gossip.needsRegistration { return }
-        guard MemberRemoval(record)?.bars(keys.ring) != true else {
+        if let removal = MemberRemoval(record), removal.bars(keys.ring) {
             log.error("member.removed", ["why": "\(MemberRemoval.removedError(of: local.name))"])
             return removalFlag.withLock { $0 = true }
         }
@@ -334,7 +334,8 @@ package final class KeyManager: Sendable {
             encrypted.cluster == keys.ring.clusterFingerprint
         else { return }
         let wanted = try await recipients()
-        guard wanted.contains(where: { encrypted.recipients[$0.key] != $0.value }) else { return }
+        let hasNewMember = wanted.contains { encrypted.recipients[$0.key] != $0.value }
+        guard hasNewMember else { return }
         do throws(StoreError) {
             try await commit([edit(keys.ring, to: wanted, over: record)])
         } catch .conflict {

@@ -84,7 +84,8 @@ extension KeyRing {
         guard let index = entries.firstIndex(where: { $0.id == id }),
             let current = entries.firstIndex(where: { $0.id == used })
         else { return nil }
-        return index == current ? .used : index > current ? .waiting : .retired
+        if index == current { return .used }
+        return index > current ? .waiting : .retired
     }
 
     /// 16 hexadecimal digits that identify the cluster and reveal nothing about its keys.

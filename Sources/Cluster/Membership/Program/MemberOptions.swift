@@ -197,12 +197,13 @@ package struct MemberOptions: Sendable {
         }
         let scheme = "sqlite://"
         guard text.hasPrefix(scheme), text.contains(where: \.isWhitespace) else { return text }
-        let (location, former) = (text.dropFirst(scheme.count), text.filter { !$0.isWhitespace })
-        let old = String(former.dropFirst(scheme.count))
-        guard !FileStore.exists(String(location)), FileStore.exists(old) else { return text }
+        let formerURL = text.filter { !$0.isWhitespace }
+        let file = String(text.dropFirst(scheme.count))
+        let oldFile = String(formerURL.dropFirst(scheme.count))
+        guard !FileStore.exists(file), FileStore.exists(oldFile) else { return text }
         throw MemberError(
-            "--\(option) \(path) names \(location), which does not exist, but \(old) does: earlier "
-                + "releases removed spaces from the path. Write \(former), or stop all members "
+            "--\(option) \(path) names \(file), which does not exist, but \(oldFile) does: earlier "
+                + "releases removed spaces from the path. Write \(formerURL), or stop all members "
                 + "and move the database"
         )
     }
