@@ -55,9 +55,9 @@ package struct OutputCollector: Sendable {
     package mutating func endLines(at now: Instant) {
         for stream in [LogStream.out, .err] {
             if mask != nil, let rest = filters[stream]?.end() { split(rest, from: stream, at: now) }
-            if case let partial = exchangePartialLine(of: stream, with: []), !partial.isEmpty {
-                add(partial, in: partial.indices, after: [], from: stream, at: now)
-            }
+            let partial = exchangePartialLine(of: stream, with: [])
+            guard !partial.isEmpty else { continue }
+            add(partial, in: partial.indices, after: [], from: stream, at: now)
         }
     }
 

@@ -68,8 +68,7 @@ final class RunLog {
     private(set) var isComplete = false
     private var progress = ProgressReader()
     private var facts = RunFacts()
-    /// Whether the facts have changed since they were last written.
-    private var hasNewFacts = false
+    private var hasUnwrittenFacts = false
     private var nextFactsAt: MonotonicInstant?
     /// The number of consecutive failed attempts.
     private(set) var failures = 0
@@ -117,7 +116,8 @@ final class RunLog {
         if !bytes.isEmpty, stream != .note { isHeldBack = false }
         collector.limit = isFailing ? share : OutputCollector.pendingLimit
         collector.append(bytes, from: stream, at: wall)
-        if lastPrinted.map({ $0.duration(to: now) >= quietPeriod }) ?? true { isDue = true }
+        let silence = lastPrinted?.duration(to: now)
+        if silence.isNil(orAtLeast: quietPeriod) { isDue = true }
         lastPrinted = now
     }
 
@@ -129,14 +129,14 @@ final class RunLog {
     func record(result name: String, _ value: String) {
         progress.reserve(name)
         facts.results[name] = value.isEmpty ? nil : value
-        hasNewFacts = true
+        hasUnwrittenFacts = true
     }
 
     /// Records the build of the worker that started the run, unless it has no build number.
     func record(build: Int) {
         guard build > 0 else { return }
         facts.build = build
-        hasNewFacts = true
+        hasUnwrittenFacts = true
     }
 
     /// The lengths of secrets that are also masked in their base64 form.
@@ -157,9 +157,8 @@ final class RunLog {
     /// Returns `text` with the run's secrets masked, since other programs' messages may quote them.
     func masked(_ text: String) -> String { mask.masking(text) }
 
-    /// The task's results that are passed to later jobs (`travelling`), and those dropped.
-    func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
-    {
+    /// The task's results that are passed to later jobs, and those dropped.
+    func results(at wall: Instant) -> (passed: [String: String], dropped: [String: ResultLoss]) {
         // The lines that are not written yet are read on copies, so that writing finds them again.
         var (collector, progress, facts) = (collector, progress, facts)
         collector.endLines(at: wall)
@@ -181,7 +180,7 @@ final class RunLog {
     /// Whether lines or facts are pending, and will only be written by a later flush.
     var isWaiting: Bool { !collector.isEmpty || hasPendingFacts }
     /// Whether facts are pending because they changed too soon after the last write.
-    var hasPendingFacts: Bool { hasNewFacts && isOpen && !isFailing }
+    var hasPendingFacts: Bool { hasUnwrittenFacts && isOpen && !isFailing }
 
     /// Takes the next write from the pending lines and facts; `nil` if there is nothing to do now.
     func next(at now: MonotonicInstant) -> Work? {
@@ -201,8 +200,8 @@ final class RunLog {
             }
         }
         isDue = false
-        if hasNewFacts, isEnding || nextFactsAt.isNil(orAtMost: now) {
-            hasNewFacts = false
+        if hasUnwrittenFacts, isEnding || nextFactsAt.isNil(orAtMost: now) {
+            hasUnwrittenFacts = false
             nextFactsAt = now + Self.factsInterval
             return .saveFacts(facts)
         }
@@ -231,7 +230,7 @@ final class RunLog {
         let lines = progress.read(batch)
         guard !lines.isEmpty else { return }
         facts.update(with: lines)
-        hasNewFacts = true
+        hasUnwrittenFacts = true
     }
 }
 
@@ -280,7 +279,7 @@ extension RunLog {
         case .unavailable, .tooManyConnections, .misconfigured: break
         }
         // Facts are not resent as they were; the next write takes the current ones.
-        if case .saveFacts = work { hasNewFacts = true }
+        if case .saveFacts = work { hasUnwrittenFacts = true }
         if let giveUpAt, now >= giveUpAt {
             isAbandoned = true
             return giveUp()

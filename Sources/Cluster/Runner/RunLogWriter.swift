@@ -112,16 +112,16 @@ final class RunLogWriter {
     private func flush() {
         isFlushArmed = false
         let (now, half) = (SystemClock.monotonic, Self.flushDelay / 2)
-        for run in logs.keys where logs[run]?.isWaiting == true {
+        for (run, output) in logs where output.isWaiting {
             // The shared timer may fire just after a run began; wait, in case it ends at once.
-            if logs[run]?.canStoreWhole == true,
+            if output.canStoreWhole,
                 let began = withManager({ $0.runs[run]?.beganAt }), now < began + half
             {
                 scheduleFlush(after: half)
                 continue
             }
-            logs[run]?.isDue = true
-            if logs[run]?.isHeldBack == false { logs[run]?.canStoreWhole = false }
+            output.isDue = true
+            if !output.isHeldBack { output.canStoreWhole = false }
             write(run)
         }
         if logs.values.contains(where: \.hasPendingFacts) { scheduleFlush() }

@@ -6,10 +6,9 @@ extension RunMachine {
     /// The run's final state and the reason for it, with all notes.
     var outcome: (RunState, RunEnding) {
         let (state, reason) = verdict
-        // An end is unconfirmed if the work may still be running, here or on another machine.
         let isLostInApp = state == .lost && rules.isRemote
-        let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
-        let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
+        let hasHandlerObeyed = stop != nil && hasHandlerStopped
+        let unconfirmed = unconfirmedEnd(isLostInApp: isLostInApp)
         let isConfirmedLoss = state == .lost && unconfirmed == nil
         let unread = podLogError.map {
             Reasons.endings.podLogUnread(status?.description ?? "an error", $0)
@@ -20,8 +19,7 @@ extension RunMachine {
             ending == .vanished ? podMachineName.map { Reasons.endings.podMachine($0) } : nil,
             state == .lost && !isKilledOrTimedOut ? rules.lossAdvice : nil,
             remoteUnconfirmedEnd?.note,
-            isLostInApp && stop != nil && hasHandlerStopped
-                ? Reasons.endings.handlerStopped() : nil,
+            isLostInApp && hasHandlerObeyed ? Reasons.endings.handlerStopped() : nil,
             isConfirmedLoss && isCutShortByOutage ? Reasons.endings.stoppedByRota() : nil,
             isConfirmedLoss && rules.isRequest ? Reasons.endings.requestUnanswered() : nil,
             leftoverNote,
@@ -29,6 +27,13 @@ extension RunMachine {
         ]
         let whole = notes.reduce(RunEnding(reason)) { $0.adding(note: $1) }.reason
         return (state, RunEnding(whole, unconfirmedEnd: unconfirmed))
+    }
+
+    /// Why the work may still be running, here or on another machine, if it may.
+    private func unconfirmedEnd(isLostInApp: Bool) -> UnconfirmedEnd? {
+        if survivedKill { return .survivedKill }
+        if let remoteUnconfirmedEnd { return remoteUnconfirmedEnd }
+        return isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
     }
 
     /// Whether the work was stopped before its end, for lack of contact with the store or the node.
@@ -92,7 +97,8 @@ extension RunMachine {
     private var verdict: (RunState, Reason?) {
         if let stop, !hasEndedByItself(despite: stop) {
             if case .timeout = stop, let fallback = rules.approvalFallback {
-                return (fallback.verdict.0, .relaying(fallback.verdict.1))
+                let (state, message) = fallback.verdict
+                return (state, .relaying(message))
             }
             guard ignoredTerm else { return (state(for: stop), reason(for: stop)) }
             let note = Reasons.endings.termIgnored(givenGrace ?? rules.grace)

@@ -71,7 +71,6 @@ package struct RunMachine: Equatable, Sendable {
     private var isOutputClosed = false
     private(set) var ignoredTerm = false
     private(set) var survivedKill = false
-    /// The message about processes that were left behind.
     private(set) var leftoverNote: Reason?
 
     /// The searches in standard output and standard error, if the rules have one.
@@ -286,13 +285,11 @@ package struct RunMachine: Equatable, Sendable {
         case .idle, .starting, .finished:
             return []
         case .running:
-            if let timeout = rules.timeout, let timeoutAt, now >= timeoutAt {
-                return end(.timeout(timeout), grace: rules.grace, at: now)
+            if let cause = expiredTimeout(at: now) {
+                return end(cause, grace: rules.grace, at: now)
             }
-            if let shutdownAt, now >= shutdownAt {
-                return end(.shutdown, grace: rules.grace, at: now)
-            }
-            return []
+            guard let shutdownAt, now >= shutdownAt else { return [] }
+            return end(.shutdown, grace: rules.grace, at: now)
         case .closing(let step, let until):
             guard now < until else { return finishStep(step, at: now) }
             guard let nextPoll, now >= nextPoll, !isTreeGone else { return [] }
@@ -302,6 +299,11 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
+    private func expiredTimeout(at now: MonotonicInstant) -> Stop? {
+        guard let timeout = rules.timeout, let timeoutAt, now >= timeoutAt else { return nil }
+        return .timeout(timeout)
+    }
+
     /// Escalates to the next step, or finishes the run, when the deadline of `step` has passed.
     private mutating func finishStep(_ step: Step, at now: MonotonicInstant) -> [Action] {
         switch step {
@@ -309,8 +311,7 @@ package struct RunMachine: Equatable, Sendable {
             return [.leave] + finish()
         case .lingering where !isTreeGone:
             // The cause matters only if the job waits for leftovers, until a timeout or shutdown.
-            let timeout = timeoutAt.flatMap { $0 <= now ? rules.timeout : nil }
-            let cause = timeout.map(Stop.timeout) ?? .shutdown
+            let cause = expiredTimeout(at: now) ?? .shutdown
             return endLeftovers(because: cause, grace: rules.leftoverGrace, at: now)
         case .lingering, .flushing:
             let note = """

@@ -16,8 +16,9 @@ struct StartsInProgress {
 
     /// The time until which no other order is begun, if the latest start still has its turn.
     var busyUntil: MonotonicInstant? {
-        let end = latest.flatMap { tasks[$0] }.map { $0.beganAt + Self.turn }
-        return end.flatMap { SystemClock.monotonic < $0 ? $0 : nil }
+        guard let latest, let start = tasks[latest] else { return nil }
+        let end = start.beganAt + Self.turn
+        return SystemClock.monotonic < end ? end : nil
     }
 }
 

@@ -338,9 +338,10 @@ package actor RunManager: EventLoopActor {
         var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
         report.isSilent = state.isSuccessful && runLog?.isHeldBack == true
-        if report.isSilent { logWriter.logs[run] = nil }
-        if !report.isSilent, let results = runLog?.results(at: SystemClock.wall) {
-            report.results = results.travelling
+        if report.isSilent {
+            logWriter.logs[run] = nil
+        } else if let results = runLog?.results(at: SystemClock.wall) {
+            report.results = results.passed
             report.dropped = results.dropped
         }
         // A result beyond the `total` size gets no note, as it matters only if another job follows.

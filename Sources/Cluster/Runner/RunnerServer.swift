@@ -382,11 +382,14 @@ package actor RunnerServer: EventLoopActor {
         exitOnceIdle()
     }
 
-    /// Exits once idle; under systemd it also waits for processes that runs left on purpose, which
-    /// would be killed with the unit.
     private func exitOnceIdle() {
-        if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return beginExit() }
+        if isIdle, !wouldKillLeftovers { return beginExit() }
         schedule(after: .milliseconds(230)) { $0.exitOnceIdle() }
+    }
+
+    /// Whether systemd would kill, with the runner's unit, processes that runs left on purpose.
+    private var wouldKillLeftovers: Bool {
+        settings.service != nil && cgroups?.hasLeftovers == true
     }
 
     private var isIdle: Bool {

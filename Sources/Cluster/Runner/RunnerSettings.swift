@@ -106,7 +106,6 @@ package struct RunnerHost: Equatable, Sendable {
 
     package init() {}
 
-    /// The effective path of the host rule.
     package var ruleFile: String { rulePath ?? Self.standardRulePath }
 
     /// These settings as arguments for a runner's command line.

@@ -217,7 +217,8 @@ package struct HostRuleReader {
 
     private func paths(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> [String] {
         try parse(word, values) { value in
-            let path = word == .program && value.hasSuffix("/") ? String(value.dropLast()) : value
+            let isProgramFolder = word == .program && value.hasSuffix("/")
+            let path = isProgramFolder ? String(value.dropLast()) : value
             return value == "/" || HostRule.isNormalized(path) ? value : nil
         }
     }

@@ -42,7 +42,6 @@ struct ContainerMachine: Equatable, Sendable {
         case signal(EndSignal)
         /// Has podman send the image's own stop signal, given by its name or number.
         case sendStopSignal(String)
-        /// Writes a line to the run's log.
         case note(String)
         case recordImage(String)
         case end(RunMachine.Ending)
@@ -58,8 +57,7 @@ struct ContainerMachine: Equatable, Sendable {
     private(set) var step: Step?
     private var isRepaired = false
     private var isPulled = false
-    /// Whether creation was attempted, so that a container may exist.
-    private var isCreated = false
+    private var wasCreationAttempted = false
     private var isStopped = false
     /// The image's `STOPSIGNAL`; `nil` if that is SIGTERM.
     private var stopSignal: String?
@@ -121,7 +119,7 @@ struct ContainerMachine: Equatable, Sendable {
         guard fields.count == 2,
             let pinned = ImageName("\(image.repository)@\(image.digest ?? fields[1])")
         else { return fail(Reasons.endings.containerNotStarted("podman returned no image digest")) }
-        isCreated = true
+        wasCreationAttempted = true
         return [.recordImage(pinned.reference)] + call(.create(imageID: fields[0]))
     }
 
@@ -162,6 +160,6 @@ struct ContainerMachine: Equatable, Sendable {
 
     private mutating func end(_ ending: RunMachine.Ending) -> [Action] {
         step = nil
-        return [.signal(.kill), .end(ending), .cleanUp(isCreated: isCreated)]
+        return [.signal(.kill), .end(ending), .cleanUp(isCreated: wasCreationAttempted)]
     }
 }

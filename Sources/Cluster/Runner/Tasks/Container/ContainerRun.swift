@@ -52,13 +52,14 @@ final class ContainerRun: RunningTask {
     var hasExited: Bool { state.withLock { $0.machine.step == .readExit } }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        // The program has begun once init has a child, or the runtime has been replaced by exec.
-        let hasProgram = livingProcess.map { first in
-            plan.task.hasInit
-                ? !snapshot.children(of: first.processID).isEmpty
-                : ProcessTable.name(of: first.processID) != state.withLock(\.runtimeName)
-        }
-        handle(.stop(signal, hasProgram: hasProgram == true))
+        handle(.stop(signal, hasProgram: hasProgram(in: snapshot)))
+    }
+
+    /// Whether the program has begun: init has a child, or the runtime has been replaced by exec.
+    private func hasProgram(in snapshot: ProcessSnapshot) -> Bool {
+        guard let first = livingProcess else { return false }
+        if plan.task.hasInit { return !snapshot.children(of: first.processID).isEmpty }
+        return ProcessTable.name(of: first.processID) != state.withLock(\.runtimeName)
     }
 
     func isGone(in snapshot: ProcessSnapshot) -> Bool {

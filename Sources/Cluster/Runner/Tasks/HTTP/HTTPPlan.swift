@@ -87,7 +87,6 @@ struct HTTPPlan {
         }
     }
 
-    /// Returns the request to make at `now`.
     func request(at now: Instant) -> HTTPCall { signed(call, at: now) }
 
     /// Adds the headers of Standard Webhooks 1.0.0, if the task asks for them.
@@ -201,9 +200,8 @@ private func authorization(
 
 /// Guesses the media type of a timer's payload, since a webhook's headers are not stored.
 private func mediaType(of payload: String) -> String {
-    guard JSON.parseLeniently(Array(payload.utf8)) == nil, !payload.isEmpty else {
-        return "application/json"
-    }
+    let isJSON = JSON.parseLeniently(Array(payload.utf8)) != nil
+    if isJSON || payload.isEmpty { return "application/json" }
     let isForm =
         payload.contains("=")
         && payload.allSatisfy { $0.isASCII && !$0.isWhitespace && !"<>{}\"".contains($0) }

@@ -22,8 +22,7 @@ final class HTTPRun: ProcesslessTask {
         var isRedirected = false
         var status: Int?
         var location: String?
-        /// The start of the response body, kept for pattern matching.
-        var head: [UInt8] = []
+        var bodyToMatch: [UInt8] = []
         var bodyBytes = 0
         /// The body bytes that have been received, but not yet delivered on the event loop.
         var pending = 0
@@ -32,12 +31,11 @@ final class HTTPRun: ProcesslessTask {
         var isWaiting = false
         /// The outcome from a callback that arrived before the response was complete.
         var early: CallbackOutcome?
-        /// Whether the run has been asked to stop.
-        var isEnding = false
+        var isStopping = false
         var isOver = false
     }
 
-    private static let headLimit = 1 << 20
+    private static let matchLimit = 1 << 20
     private static let pendingLimit = 256 << 10
 
     private let loop: EventLoop
@@ -81,9 +79,9 @@ final class HTTPRun: ProcesslessTask {
     }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        state.withLock { $0.isEnding = true }
+        state.withLock { $0.isStopping = true }
         state.withLock { $0.cancel.take() }?()
-        if signal == .terminate { cancelRemoteWorkIfEnding() }
+        if signal == .terminate { cancelRemoteWorkIfStopping() }
         // Defer this, because the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was abandoned")) } }
     }
@@ -107,7 +105,7 @@ final class HTTPRun: ProcesslessTask {
         state.withLock { state in
             state.isOver = true
             state.isWaiting = false
-            state.head = []
+            state.bodyToMatch = []
         }
         state.withLock { $0.cancel.take() }?()
         flowControl.open()
@@ -134,7 +132,8 @@ extension HTTPRun {
     private func sendRequest() {
         let next: HTTPCall? = state.withLock { state in
             (state.status, state.location) = (nil, nil)
-            return state.isEnding || state.isOver ? nil : state.plan?.request(at: SystemClock.wall)
+            guard !state.isStopping, !state.isOver else { return nil }
+            return state.plan?.request(at: SystemClock.wall)
         }
         guard var call = next else { return finish(.failed("the request was cancelled")) }
         call.flowControl = flowControl
@@ -158,7 +157,7 @@ extension HTTPRun {
         }
         if var error {
             if !task.secretsInURL.isEmpty { error = error.showing(task.url) }
-            let next = state.withLock { $0.isEnding ? nil : $0.plan?.fallBack(after: error.kind) }
+            let next = state.withLock { $0.isStopping ? nil : $0.plan?.fallBack(after: error.kind) }
             guard let next else {
                 let isUnsent = error.kind.isBeforeSending && !state.withLock(\.hasResponse)
                 return finish(.failed(Self.reason(for: error, after: status)), isUnsent: isUnsent)
@@ -167,7 +166,7 @@ extension HTTPRun {
             return sendRequest()
         }
         guard let status else { return finish(.failed("the response had no status")) }
-        guard let redirect else { return evaluate(status) }
+        guard let redirect else { return evaluateResponse(status) }
         if let failure = state.withLock({ $0.plan?.follow(status, to: redirect) }) {
             return finish(.judged(.httpStatus(status), failure: failure))
         }
@@ -200,17 +199,17 @@ extension HTTPRun {
             guard !isRedirected else { return }
             adviseOnRetry(status, retryAfter: headers.first { $0.name == "retry-after" }?.value)
         case .chunk(let bytes):
-            let isFull: Bool? = state.withLock { state in
+            let (isKept, isFull) = state.withLock { state -> (Bool, Bool) in
                 // Discard a redirect's body, which is only for clients that do not follow it.
-                guard !state.isOver, !state.isRedirected else { return nil }
+                guard !state.isOver, !state.isRedirected else { return (false, false) }
                 state.bodyBytes += bytes.count
                 state.pending += bytes.count
                 if task.expectedBody != nil {
-                    state.head += bytes.prefix(Self.headLimit - state.head.count)
+                    state.bodyToMatch += bytes.prefix(Self.matchLimit - state.bodyToMatch.count)
                 }
-                return state.pending > Self.pendingLimit
+                return (true, state.pending > Self.pendingLimit)
             }
-            guard let isFull else { return }  // The chunk was discarded.
+            guard isKept else { return }
             if isFull { flowControl.close() }
             loop.call { self.deliver(bytes) }
         }
@@ -248,9 +247,8 @@ extension HTTPRun {
         if hasCapacity { flowControl.open() }
     }
 
-    /// Derives the task's outcome from a complete response.
-    private func evaluate(_ status: Int) {
-        let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
+    private func evaluateResponse(_ status: Int) {
+        let (count, body) = state.withLock { ($0.bodyBytes, $0.bodyToMatch) }
         let milliseconds = beganAt.duration(to: SystemClock.monotonic).milliseconds
         addNote("HTTP \(status), \(count) bytes, \(milliseconds) ms")
         if task.isAsynchronous, status == 202 {
@@ -258,7 +256,7 @@ extension HTTPRun {
                 state.isWaiting = true
                 return state.early
             }
-            if let early { finish(ending(by: early)) } else { cancelRemoteWorkIfEnding() }
+            if let early { finish(ending(by: early)) } else { cancelRemoteWorkIfStopping() }
             return
         }
         let exit = ExitStatus.httpStatus(status)
@@ -269,7 +267,7 @@ extension HTTPRun {
         // The pattern was validated when the job was edited. Searching a megabyte would block the
         // loop for too long.
         Task.detached {
-            let isFound = ifValid { try BytePattern(text) }?.isFound(in: head) ?? false
+            let isFound = ifValid { try BytePattern(text) }?.isFound(in: body) ?? false
             let failure = "HTTP \(status); the body does not match expect_body"
             self.loop.call { self.finish(isFound ? .exit(exit) : .judged(exit, failure: failure)) }
         }
@@ -288,9 +286,9 @@ extension HTTPRun {
     /// Asks the server to cancel its work once there is both a 202 and a request to stop.
     ///
     /// They may come in either order. The server is free to ignore the cancellation.
-    private func cancelRemoteWorkIfEnding() {
+    private func cancelRemoteWorkIfStopping() {
         let (isDue, plan, location) = state.withLock {
-            ($0.isWaiting && $0.isEnding && !$0.isOver, $0.plan, $0.location)
+            ($0.isWaiting && $0.isStopping && !$0.isOver, $0.plan, $0.location)
         }
         guard isDue, let plan else { return }
         let call = location.flatMap { plan.cancelCall(for: $0, at: SystemClock.wall) }
@@ -317,7 +315,7 @@ extension HTTPRun {
         receive(.outputClosed)
         // Stopped asynchronous work may continue on its server, so it is reported as abandoned.
         if case .failed(let why) = ending, task.isAsynchronous,
-            state.withLock({ $0.isEnding && $0.hasSent })
+            state.withLock({ $0.isStopping && $0.hasSent })
         {
             receive(.ended(.abandoned(why.text)))
         } else {

@@ -30,13 +30,11 @@ extension Sender {
             guard channel.replicaURLs.isEmpty else { return await sendToReplicas(request) }
             let result = await perform(call(request))
             var first = attempt(of: result)
-            if case .success(let response) = result, response.status >= 400,
-                let proxy = sender.host.proxy.proxy(for: request.url)
-            {
+            guard case .success(let response) = result else { return first }
+            if response.status >= 400, let proxy = sender.host.proxy.proxy(for: request.url) {
                 first = first.prefixing("through the proxy \(proxy)")
             }
-            guard case .success(let response) = result,
-                let followUp = channel.followUp(to: response, for: delivery.message)
+            guard let followUp = channel.followUp(to: response, for: delivery.message)
             else { return first }
             return followUp.outcome(first: first, second: await send(followUp))
         }

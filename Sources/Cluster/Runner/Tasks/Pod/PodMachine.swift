@@ -81,7 +81,6 @@ struct PodMachine: Sendable {
     private var kubelet: KubeletDeadline
     private var logWait: PodLogWait?
     private var mayBeUngated: Bool
-    /// The call that awaits its response.
     private var pending: (call: Call, since: MonotonicInstant)?
     /// The time before which no work is started, because the node wants to leave.
     private var startsHeldUntil: MonotonicInstant
@@ -93,8 +92,7 @@ struct PodMachine: Sendable {
     /// Whether a deadline has passed according to a state that Kubernetes must confirm.
     private var needsConfirmation = false
     private var waitingSince: MonotonicInstant
-    /// The text last reported with ``Action/wait(_:)``.
-    private var wait: String?
+    private var reportedWait: String?
     /// The reason for which the Pod was waiting when its start timed out.
     private var startTimeoutReason: String?
     private var hadFinalizer = false
@@ -162,10 +160,12 @@ struct PodMachine: Sendable {
         guard let pod else { return creation.isDue && !isKilled ? .create : .read }
         if isPodOutdated || needsConfirmation { return .read }
         if needsMarks { return .mark(pod) }
-        guard isKilled || startTimeoutReason != nil || isStuck else {
-            return pod.gate.map { .openGate(uid: pod.uid, index: $0) } ?? .read
-        }
-        // The Pod must stop: by deletion, or by expiry, which sets its deadline to one second.
+        if isKilled || startTimeoutReason != nil || isStuck { return callToStop(pod) }
+        return pod.gate.map { .openGate(uid: pod.uid, index: $0) } ?? .read
+    }
+
+    /// Chooses between deletion and expiry, which sets the Pod's deadline to one second.
+    private func callToStop(_ pod: PodState) -> Call {
         let hasNewGrace = grace != nil && !isGraceSent
         let isExpired = pod.deadline == .seconds(1) && pod.isAdmitted
         let isBeingStopped = pod.isDeleted || (isExpired && !isStuck)
@@ -209,7 +209,6 @@ struct PodMachine: Sendable {
         return observe(copy, isCopy: true, at: now)
     }
 
-    /// Handles the response to the call `request`.
     mutating func handle(
         _ response: PodResponse,
         to request: Call,
@@ -237,11 +236,12 @@ struct PodMachine: Sendable {
             heardAt = now
             creation.recordAbsence(askedAt: sentAt)
             if creation.isInDoubt {
-                return reportWait(wait ?? "Kubernetes may still be creating its Pod")
+                return reportWait(reportedWait ?? "Kubernetes may still be creating its Pod")
                     + [.pause(creation.limit(polls.next(), at: now))]
             }
             guard creation.isAllowed else { return end(.vanished) }
-            return isKilled || isOverdue(at: now) ? end(notStartedEnding(wait ?? "Pending")) : []
+            guard isKilled || isStartOverdue(at: now) else { return [] }
+            return end(notStartedEnding(reportedWait ?? "Pending"))
         case (_, .missing): return end(.vanished)
         case (_, .exists): return fail(request, "Kubernetes reports a conflict", at: now)
         case (_, .refused(let why)), (_, .deferred(let why)): return fail(request, why, at: now)
@@ -280,17 +280,16 @@ struct PodMachine: Sendable {
     private mutating func fail(_ request: Call, _ why: String, at now: MonotonicInstant) -> [Action]
     {
         if request.isStop { failedStops += 1 }
-        if !mayHaveStarted, isKilled || isOverdue(at: now) { return end(notStartedEnding(why)) }
+        let isStartGivenUp = isKilled || isStartOverdue(at: now)
+        if !mayHaveStarted, isStartGivenUp { return end(notStartedEnding(why)) }
         failingSince = failingSince ?? now
         // Hand a kill over only once, or nodes that share an account would pass it around forever.
         let killFailingFor = isKilled && !isAdopted ? failingFor(at: now) : .zero
         // Only this run may create the Pod, so it keeps trying for as long as the job allows.
-        if mayHaveStarted, !creation.isAllowed || isOverdue(at: now),
-            failingFor(at: now) >= Self.reportDelay,
-            max(heardAt.duration(to: now), killFailingFor) >= Self.silenceLimit
-        {
-            return [.leave(why)]
-        }
+        let keepsCreating = creation.isAllowed && !isStartOverdue(at: now)
+        let isFailingLong = failingFor(at: now) >= Self.reportDelay
+        let isUnreachable = max(heardAt.duration(to: now), killFailingFor) >= Self.silenceLimit
+        if mayHaveStarted, !keepsCreating, isFailingLong, isUnreachable { return [.leave(why)] }
         // A wait for room in a quota is ordinary, and `start_within` ends it.
         let report = creation.isDue ? [] : reportIfBlocked(by: why, at: now)
         return reportWait(why) + report + [.pause(creation.limit(retries.next(), at: now))]
@@ -337,7 +336,7 @@ struct PodMachine: Sendable {
         isCopy: Bool,
         at now: MonotonicInstant
     ) -> [Action] {
-        let isStartLate = isOverdue(at: now) && startTimeoutReason == nil && !isKilled
+        let isStartLate = isStartOverdue(at: now) && startTimeoutReason == nil && !isKilled
         let isEndLate = !isStuck && kubelet.isMissed(by: found, at: now)
         // A copy may be stale, so a read must confirm the delay, unless requests have long failed.
         if isStartLate || isEndLate, isCopy, failingFor(at: now) < Self.copyLifetime {
@@ -359,7 +358,7 @@ struct PodMachine: Sendable {
         if call == .read, failingSince.isNil(orAtMost: heardAt) { actions += recover() }
         if failingSince == nil, found.gate == nil { actions += reportWait(waitText(of: found)) }
         if isStartLate {
-            startTimeoutReason = wait ?? found.wait
+            startTimeoutReason = reportedWait ?? found.wait
             // Stopping the Pod changes the states of its containers, and may remove their logs.
             // Collecting them takes time, in which the Pod may start.
             needsConfirmation = true
@@ -422,8 +421,7 @@ struct PodMachine: Sendable {
         return actions + [.end(ending)]
     }
 
-    /// Whether the Pod has waited too long to start.
-    private func isOverdue(at now: MonotonicInstant) -> Bool {
+    private func isStartOverdue(at now: MonotonicInstant) -> Bool {
         waitingSince.duration(to: now) >= task.startWithin
     }
 
@@ -436,7 +434,7 @@ struct PodMachine: Sendable {
     }
 
     private mutating func reportWait(_ text: String?) -> [Action] {
-        exchange(&wait, with: text) == text ? [] : [.wait(text)]
+        exchange(&reportedWait, with: text) == text ? [] : [.wait(text)]
     }
 
     private mutating func reportIfBlocked(by why: String, at now: MonotonicInstant) -> [Action] {

@@ -127,8 +127,9 @@ package struct PodState: Equatable, Sendable {
 
     /// Why the Pod has not started, in Kubernetes' words.
     var wait: String {
-        let crashed = pod.status.initContainers.first {
-            (($0.end ?? $0.formerEnd)?.exitCode ?? 0) != 0
+        let crashed = pod.status.initContainers.first { container in
+            guard let lastEnd = container.end ?? container.formerEnd else { return false }
+            return lastEnd.exitCode != 0
         }
         if let crashed { return crashed.summary.truncated(to: PodDocument.messageLimit) }
         return (waitsWithoutReason ? warning ?? waitReason : waitReason)?.text ?? "Pending"
@@ -178,32 +179,31 @@ package struct PodState: Equatable, Sendable {
             return .overdue(exit, limit)
         }
         let stopRequests = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
-        // A kubelet that stops a Pod itself records that only after the containers have ended.
-        let latestRecord = end.time + grace + KubeletDeadline.reportTimeout
-        // After a reboot that record is late, but an exit code from 128 up still shows a signal.
-        let isEvictedLater =
-            end.exitCode < 128 && pod.status.evictedAt.map { $0 > latestRecord } == true
-        // If a container outlived this one by more than the grace, the kubelet did not end it.
-        let isOutlived = containers.contains { other in
-            other.isRunning || other.end.map { $0.time > end.time + grace } == true
-        }
-        let isStoppedByKubelet =
-            ![.unsaid, .deadlineExceeded].contains(pod.status.statusReason.code)
-            && !isEvictedLater && !isOutlived
         // Kubernetes may announce an eviction and then not carry it out.
         let isCutShort =
             (isDeleted || pod.status.hasFailed) && stopRequests.contains { $0 <= end.time }
-        if let disruption, isStoppedByKubelet || isCutShort {
+        if let disruption, isCausedByKubelet(end) || isCutShort {
             // Kubernetes sets no eviction condition if the Pod has exceeded its own limits.
             return pod.status.eviction == nil
                 ? .limited(exit, Reasons.endings.podFailed(disruption))
                 : .disrupted(exit, Reasons.endings.podDisrupted(disruption))
         }
-        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.statusReason.code)
-        else {
-            return .exit(exit)
-        }
+        let hasOrdinaryReason = [.completed, .error, .unsaid].contains(end.statusReason.code)
+        if end.exitCode == 0 || hasOrdinaryReason { return .exit(exit) }
         return .limited(exit, Reasons.endings.podFailed(end.statusReason.text))
+    }
+
+    private func isCausedByKubelet(_ end: PodDocument.End) -> Bool {
+        if [.unsaid, .deadlineExceeded].contains(pod.status.statusReason.code) { return false }
+        // A kubelet that stops a Pod itself records that only after the containers have ended.
+        let latestRecord = end.time + grace + KubeletDeadline.reportTimeout
+        // After a reboot that record is late, but an exit code from 128 up still shows a signal.
+        if let evictedAt = pod.status.evictedAt, evictedAt > latestRecord, end.exitCode < 128 {
+            return false
+        }
+        // If a container outlived this one by more than the grace, the kubelet did not end it.
+        if containers.contains(where: \.isRunning) { return false }
+        return containers.compactMap(\.end).allSatisfy { $0.time <= end.time + grace }
     }
 
     private var mainContainer: PodDocument.Container? {

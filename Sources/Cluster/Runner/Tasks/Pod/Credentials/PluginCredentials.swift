@@ -25,10 +25,8 @@ actor PluginCredentials: EventLoopActor {
         var credential: CredentialPlugin.Credential?
 
         var isReusable: Bool {
-            // A call that is running, or ended less than `minimumInterval` ago, is always reused.
-            guard let endedAt, endedAt + minimumInterval <= SystemClock.monotonic else {
-                return true
-            }
+            guard let endedAt else { return true }
+            if SystemClock.monotonic < endedAt + minimumInterval { return true }
             guard let credential else { return false }
             return credential.expiry.map { SystemClock.wall + renewalMargin < $0 } ?? true
         }
