@@ -39,8 +39,7 @@ struct FireQueue: Sendable {
         }
     }
 
-    /// The second that marks a vacant bucket; no scheduled time falls in it.
-    private static let never = Int64.min / 1_000
+    private static let vacantSecond = Int64.min / 1_000  // No scheduled time falls in it.
     fileprivate static let noSlot = UInt32.max >> 1
     /// Set in the link that leads back from a list's first slot to its bucket.
     private static let toBucket: UInt32 = 1 << 31
@@ -130,7 +129,7 @@ struct FireQueue: Sendable {
     }
 
     private mutating func unlink(_ record: JobRecord, _ jobs: inout JobTable) {
-        let (next, previous) = (record.next, record.previous)
+        let (next, previous) = (record.nextInList, record.previousInList)
         if next != Self.noSlot { jobs[record: JobSlot(next)].setPrevious(previous) }
         guard previous & Self.toBucket != 0 else {
             return jobs[record: JobSlot(previous)].setNext(next)
@@ -162,17 +161,15 @@ struct FireQueue: Sendable {
         while let entry = seconds.first, bucketBySecond[entry.second] != entry.bucket {
             _ = seconds.popFirst()
         }
-        var fire = opened.last
-        // Take the earliest of the next opened slot, the next alarm and the next unopened list.
-        if let alarm = alarms.first, fire.map({ alarm < $0 }) ?? true { fire = alarm }
+        var earliest = opened.last
+        if let alarm = alarms.first { earliest = min(earliest ?? alarm, alarm) }
         if let entry = seconds.first {
-            let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].minOffset)
+            let listTime = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].minOffset)
+            let slotTime = earliest?.at ?? Int64.max
             // On a tie the list goes first, since it may contain lower slots.
-            if fire.map({ time <= $0.at }) ?? true {
-                return .list(at: Instant(unixMilliseconds: time))
-            }
+            if listTime <= slotTime { return .list(at: Instant(unixMilliseconds: listTime)) }
         }
-        return fire.map { .slot(JobSlot($0.slot), at: Instant(unixMilliseconds: $0.at)) }
+        return earliest.map { .slot(JobSlot($0.slot), at: Instant(unixMilliseconds: $0.at)) }
     }
 
     /// The time of the alarm for `slot`; `nil` if it has none.
@@ -218,7 +215,7 @@ struct FireQueue: Sendable {
                 list.slots.append(JobSlot(next))
                 let record = jobs[record: JobSlot(next)]
                 jobs[record: JobSlot(next)].location = .unfiled
-                next = record.next
+                next = record.nextInList
             }
             count -= list.slots.count
             return list
@@ -260,7 +257,7 @@ struct FireQueue: Sendable {
 
     private mutating func vacate(_ bucket: UInt32) {
         bucketBySecond[buckets[Int(bucket)].second] = nil
-        buckets[Int(bucket)].second = Self.never
+        buckets[Int(bucket)].second = Self.vacantSecond
         vacant.append(bucket)
     }
 
@@ -277,9 +274,8 @@ struct FireQueue: Sendable {
 }
 
 extension JobRecord {
-    /// The neighbours in a list.
-    fileprivate var next: UInt32 { UInt32(truncatingIfNeeded: links) }
-    fileprivate var previous: UInt32 { UInt32(truncatingIfNeeded: links >> 32) }
+    fileprivate var nextInList: UInt32 { UInt32(truncatingIfNeeded: links) }
+    fileprivate var previousInList: UInt32 { UInt32(truncatingIfNeeded: links >> 32) }
 
     fileprivate mutating func setNext(_ slot: UInt32) {
         links = links & 0xFFFF_FFFF_0000_0000 | UInt64(slot)

@@ -172,7 +172,9 @@ struct PlanLibrary: Sendable {
 
     /// Whether several jobs use this plan, or another plan uses the same worker handler.
     func sharesHandler(_ index: JobPlan.Index) -> Bool {
-        plans[index].users > 1 || plans[index].worker.map { countByHandler[$0] != 1 } == true
+        if plans[index].users > 1 { return true }
+        guard let worker = plans[index].worker else { return false }
+        return countByHandler[worker] != 1
     }
 
     mutating func retain(_ index: JobPlan.Index, by count: Int = 1) {

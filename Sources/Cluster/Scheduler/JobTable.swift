@@ -184,10 +184,7 @@ struct JobTable: Sendable {
 
     /// Packs a plan and a revision as in a record; `nil` if no existing base fits the revision.
     func origin(_ plan: JobPlan.Index, _ revision: Revision) -> UInt64? {
-        let base = revisionBases.firstIndex {
-            $0.epoch == revision.epoch && $0.sequence == revision.sequence & ~0xFFFF_FFFF
-        }
-        guard let base else { return nil }
+        guard let base = revisionBases.firstIndex(of: Self.base(of: revision)) else { return nil }
         let offset = revision.sequence & 0xFFFF_FFFF
         return UInt64(plan) | UInt64(base) << Self.baseShift | offset << Self.offsetShift
     }
@@ -201,20 +198,21 @@ struct JobTable: Sendable {
     }
 
     mutating func setRevision(of slot: JobSlot, to revision: Revision) {
-        let start = Revision(epoch: revision.epoch, sequence: revision.sequence & ~0xFFFF_FFFF)
-        var base = revisionBases.firstIndex(of: start)
-        if base == nil, revisionBases.count < Self.noBase {
-            base = revisionBases.count
-            revisionBases.append(start)
+        let base = Self.base(of: revision)
+        let hasRoom = revisionBases.count < Self.noBase
+        if hasRoom, !revisionBases.contains(base) { revisionBases.append(base) }
+        let planBits = self[record: slot].origin & Self.planMask
+        if let packed = origin(JobPlan.Index(planBits), revision) {
+            self[record: slot].origin = packed
+            if !overflow.isEmpty { updateOverflow(slot) { $0.revision = nil } }
+        } else {
+            self[record: slot].origin = planBits | Self.noBase << Self.baseShift
+            updateOverflow(slot) { $0.revision = revision }
         }
-        let offset = base == nil ? 0 : revision.sequence & 0xFFFF_FFFF
-        let number = base.map { UInt64($0) } ?? Self.noBase
-        self[record: slot].origin =
-            self[record: slot].origin & Self.planMask | number << Self.baseShift
-            | offset << Self.offsetShift
-        if base == nil || !overflow.isEmpty {
-            updateOverflow(slot) { $0.revision = base == nil ? revision : nil }
-        }
+    }
+
+    private static func base(of revision: Revision) -> Revision {
+        Revision(epoch: revision.epoch, sequence: revision.sequence & ~0xFFFF_FFFF)
     }
 
     // MARK: Size

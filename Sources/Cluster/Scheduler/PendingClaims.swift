@@ -81,12 +81,13 @@ struct ClaimRequest: Sendable {
 
     /// Removes and returns the items of `jobs`, with their reservations.
     mutating func remove(_ jobs: Set<UID>) -> [(Subject, ClaimItem)] {
-        let all = zip(zip(subjects, items), zip(holders, needs))
+        let old = self
         (subjects, items, needs, holders, workers, slots) = ([], [], [], [], [:], HeldSlots())
-        for ((subject, item), (holder, need)) in all where !jobs.contains(item.job) {
-            add(item, of: holder.tenant, about: subject, for: need)
+        for (index, item) in old.items.enumerated() where !jobs.contains(item.job) {
+            let tenant = old.holders[index].tenant
+            add(item, of: tenant, about: old.subjects[index], for: old.needs[index])
         }
-        return all.map(\.0).filter { jobs.contains($1.job) }
+        return zip(old.subjects, old.items).filter { _, item in jobs.contains(item.job) }
     }
 }
 

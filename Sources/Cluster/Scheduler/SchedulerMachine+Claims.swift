@@ -78,6 +78,8 @@ extension SchedulerMachine {
         }
         rules.overQuotaSince = quotaWaits.since(item.tenant)
         let (capacity, share) = capacity(in: batch, for: jobPlan.worker, of: slot, item.tenant)
+        var runsBefore = 0
+        if let earlier = catchUps[slot], earlier.cursor == cursor { runsBefore = earlier.runs }
         let verdicts = VerdictPlan(
             from: cursor,
             at: clock,
@@ -88,7 +90,7 @@ extension SchedulerMachine {
                 // The store admits all of an item's runs or none, so over the quota ask for one.
                 runs: rules.overQuotaSince == nil ? capacity : min(1, capacity),
                 catchUps: budget.available(at: now.monotonic),
-                runsBefore: catchUps[slot].flatMap { $0.cursor == cursor ? $0.runs : nil } ?? 0
+                runsBefore: runsBefore
             )
         )
         batch.examined += verdicts.examined
@@ -252,14 +254,13 @@ extension SchedulerMachine {
     }
 
     /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.
-    mutating func retry(_ item: ReadyItem, mayHavePassed: Bool = true, at now: Moment) {
+    mutating func retry(_ item: ReadyItem, checkingPass: Bool = true, at now: Moment) {
         switch item.subject {
         case .pendingStart(let id): if pendingStarts.entries[id] != nil { ready.insert(item) }
         case .job(let slot, let key):
             guard jobs.holds(slot, key, in: .ready) else { return }
             let due = item.scheduledTime
-            let isPassed =
-                mayHavePassed && passedShards.hasPassed(jobs[record: slot].shard, at: due)
+            let isPassed = checkingPass && passedShards.hasPassed(jobs[record: slot].shard, at: due)
             let isOld = due.duration(to: now.wall) > stagger(for: slot)
             // A worker's job skips the read, during which a backlog of timers would take the slot.
             guard hasCompetitors(slot), worker(of: slot) == nil, isPassed || isOld else {
@@ -276,7 +277,7 @@ extension SchedulerMachine {
         guard permits >= budget.batchSize else { return }
         for _ in 0..<permits {
             guard let item = paced.popFirst() else { return }
-            retry(item, mayHavePassed: false, at: now)
+            retry(item, checkingPass: false, at: now)
         }
     }
 

@@ -14,18 +14,19 @@ struct ReadyItem: Comparable, Sendable {
 
     /// A sort key for a uid; one that is not 32 hexadecimal digits is kept as text, and sorts last.
     struct Order: Comparable, Sendable {
+        private static let last = JobKey(high: .max, low: 0)
         private let key: JobKey
         private let text: String
 
         init(_ key: JobKey, in uids: IrregularUIDs) {
-            self.key = key.isIrregular ? JobKey(high: .max, low: 0) : key
+            self.key = key.isIrregular ? Self.last : key
             text = key.isIrregular ? uids.uid(of: key).text : ""
         }
 
         /// Creates the key for a uid that need not be in any table.
         init(_ uid: UID) {
             let key = UIDBits(uid).flatMap { JobKey($0) }
-            self.key = key ?? JobKey(high: .max, low: 0)
+            self.key = key ?? Self.last
             text = key == nil ? uid.text : ""
         }
 
@@ -142,17 +143,17 @@ extension SchedulerMachine {
         guard let list = fires.takeList(&jobs) else { return }
         let start = Instant(unixSeconds: list.second)
         let end = start + .milliseconds(999)
-        var fires: [(slot: JobSlot, at: Instant)] = []
-        fires.reserveCapacity(list.slots.count)
+        var timed: [(slot: JobSlot, at: Instant)] = []
+        timed.reserveCapacity(list.slots.count)
         for slot in list.slots {
             var at = start
             if !list.isOnFullSecond, let due = nextDueTime(slot) {
                 // Clamp to the list's second, so that no job is lost or delayed further.
                 at = min(max(due, start), end)
             }
-            fires.append((slot, at))
+            timed.append((slot, at))
         }
-        self.fires.requeue(fires, &jobs)
+        fires.requeue(timed, &jobs)
     }
 
     /// Queues a due job for claiming if this node ranks first, or else waits for this node's turn.

@@ -181,7 +181,7 @@ extension SchedulerMachine {
     /// Loads rows in blocks, prefetching the memory that each block needs.
     private mutating func load(_ rows: [JobPage.Row], at now: Moment) {
         let blockSize = 64
-        let fresh = templateRecord(at: now)
+        let template = templateRecord(at: now)
         var prepared: [Loading.Row] = []
         prepared.reserveCapacity(blockSize)
         for start in stride(from: 0, to: rows.count, by: blockSize) {
@@ -194,7 +194,7 @@ extension SchedulerMachine {
             prefetch(block, prepared)
             hash(block, &prepared)
             for index in prepared.indices {
-                load(block[start + index], prepared[index], like: fresh, at: now)
+                load(block[start + index], prepared[index], like: template, at: now)
             }
         }
     }
@@ -239,7 +239,7 @@ extension SchedulerMachine {
     private mutating func load(
         _ row: JobPage.Row,
         _ prepared: Loading.Row,
-        like fresh: JobRecord?,
+        like template: JobRecord?,
         at now: Moment
     ) {
         guard loading.entries.indices.contains(row.outline),
@@ -247,13 +247,14 @@ extension SchedulerMachine {
         else { return markIndexFull(row.uid.uid) }
         let plan = JobPlan.Index(entry.plan)
         // The fast path is for a job that is older than this process, and not in the table yet.
-        if let fresh, !prepared.key.isIrregular, let startedAt, row.createdAt <= startedAt,
+        if let template, !prepared.key.isIrregular, let startedAt, row.createdAt <= startedAt,
             let origin = jobs.origin(plan, row.revision),
             case .vacancy(let vacancy) = jobs.find(prepared.key, prepared.hash)
         {
             let first = firstDue(of: row, entry, prepared.seed, at: now)
             if !first.isOther {
-                var record = fresh.copied(for: prepared.key, shard: VirtualShard(of: prepared.seed))
+                let shard = VirtualShard(of: prepared.seed)
+                var record = template.copied(for: prepared.key, shard: shard)
                 record.origin = origin
                 return insertNew(row, record, prepared.hash, at: vacancy, first)
             }
@@ -263,13 +264,13 @@ extension SchedulerMachine {
 
     private mutating func insertNew(
         _ row: JobPage.Row,
-        _ fresh: JobRecord,
+        _ record: JobRecord,
         _ hash: UInt64,
         at vacancy: UIDTable.Vacancy,
         _ first: Loading.FirstDue
     ) {
         guard let slot = jobs.enter(hash, at: vacancy) else { return markIndexFull(row.uid.uid) }
-        var record = fresh
+        var record = record
         if case .at(var spot) = first { fires.file(slot, &record, in: &spot, &jobs) }
         jobs[record: slot] = record
         loading.entries[row.outline]?.used += 1
@@ -291,8 +292,8 @@ extension SchedulerMachine {
             plans.retain(plan)
             return redefine(slot, plan, row.revision, at: now)
         }
-        let fresh = if let key { jobs.insert(key) } else { jobs.insert(row.uid.uid) }
-        guard let slot = fresh else { return markIndexFull(row.uid.uid) }
+        let inserted = if let key { jobs.insert(key) } else { jobs.insert(row.uid.uid) }
+        guard let slot = inserted else { return markIndexFull(row.uid.uid) }
         plans.retain(plan)
         startScheduling(slot, plan, row.revision, createdAt: row.createdAt, at: now)
     }

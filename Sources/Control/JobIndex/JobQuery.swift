@@ -99,8 +99,12 @@ package struct JobQuery: Sendable {
                 throw Self.invalidTerm(key + value, ["next<90s"], or: "next>1h")
             }
             needsNext = true
-            let isWithin = key == "next<"  // A job that is never due again matches neither form.
-            return { [now] in $0.job.next.map { now.duration(to: $0) < span } == isWithin }
+            let wantsSooner = key == "next<"
+            return { [now] facts in
+                guard let next = facts.job.next else { return false }
+                let isSooner = now.duration(to: next) < span
+                return isSooner == wantsSooner
+            }
         default:
             let keys = ["state:", "label:", "owner:", "node:", "name:", "next<"]
             throw Self.invalidTerm(String(key), keys, or: "next>")

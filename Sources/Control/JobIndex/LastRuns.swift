@@ -80,12 +80,15 @@ package actor LastRuns {
         defer { isReading = false }
         var times: [UID: Instant] = [:]
         for job in jobs {
-            // Query the store if the job is not cached, or a wrong clock dated it in the future.
-            if successes[job].map({ $0?.isAhead(of: now) == true }) ?? true {
-                let neverRan = runs[job].map { $0 == nil } ?? false
-                successes[job] = .some(neverRan ? nil : try await lastSuccess(of: job, at: now))
+            // A cached time is used unless a wrong clock has dated it in the future.
+            if let cached = successes[job], cached?.isAhead(of: now) != true {
+                times[job] = cached
+                continue
             }
-            times[job] = successes[job] ?? nil
+            let neverRan = if let lastRun = runs[job] { lastRun == nil } else { false }
+            let time = neverRan ? nil : try await lastSuccess(of: job, at: now)
+            successes[job] = .some(time)
+            times[job] = time
         }
         return times
     }
@@ -96,13 +99,10 @@ package actor LastRuns {
         var incomplete: Set<Instant> = []
         while case let found = try await store.runs(filter), let oldest = found.last {
             for run in found where !incomplete.contains(run.key.scheduledTime) {
-                let time = run.key.scheduledTime
                 let step = run.cause.isShard ? try await store.shardedStep(of: run.key) : nil
-                // The run counts, unless it is a shard of a time that has not wholly succeeded.
-                guard let step, step.phase != .ended || !step.state.isSuccessful else {
-                    return run.finishedAt ?? run.claimedAt
-                }
-                incomplete.insert(time)
+                let hasSucceeded = step.map { $0.phase == .ended && $0.state.isSuccessful } ?? true
+                if hasSucceeded { return run.finishedAt ?? run.claimedAt }
+                incomplete.insert(run.key.scheduledTime)
             }
             (filter.before, filter.limit) = (oldest.id, 200)
         }

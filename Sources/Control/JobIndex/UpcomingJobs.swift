@@ -209,13 +209,13 @@ package actor UpcomingJobs {
         } else {
             shardedJobs[tenant, default: []].insert(name)
         }
-        let known = zoneUpdateCount
+        let zoneUpdatesBefore = zoneUpdateCount
         var schedule: Schedule?
         var isRead = true
         do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
         // `.startOfTime` marks the job as stale, also if the zone rules changed during the `await`.
-        let due =
-            isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
+        let isCurrent = isRead && zoneUpdatesBefore == zoneUpdateCount
+        let due = isCurrent ? job.next(after: now, by: schedule) : .startOfTime
         summaries[tenant, default: [:]][name] = JobSummary(record, job, next: due)
         tables[tenant, default: UpcomingTable()].put(
             name,

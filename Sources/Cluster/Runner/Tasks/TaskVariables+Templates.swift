@@ -14,10 +14,10 @@ extension TaskVariables {
         var values = order.grant.inputs
         for (name, secret) in secrets { values[TaskTemplate.secretPrefix + name] = secret }
         for variable in variables {
-            // A job with timers may also start without one; its timer variables are then empty.
-            let isBlank = variable.isTimerVariable && order.spec.timers != nil
-            if let value = order[variable] ?? (isBlank ? "" : nil) {
+            if let value = order[variable] {
                 values[variable.rawValue] = value
+            } else if variable.isTimerVariable, order.spec.timers != nil {
+                values[variable.rawValue] = ""  // A job with timers may also start without one.
             }
         }
         return values
@@ -120,11 +120,11 @@ extension JobSpec {
         if case .http(let task) = task {
             // A response may quote a secret URL's path, with or without its query; `/` is left out.
             for value in task.secretsInURL.compactMap({ secrets[$0] }) {
-                let path = value.contains("://") ? HTTPTask.path(of: String(value.trimmed)) : ""
                 escaped += [TaskTemplate.escapedForURL(value)]
-                escaped += [path, path.prefix { $0 != "?" }].map(String.init).filter {
-                    $0.count > 1
-                }
+                guard value.contains("://") else { continue }
+                let path = HTTPTask.path(of: String(value.trimmed))
+                let withoutQuery = path.prefix { $0 != "?" }
+                escaped += [String(path), String(withoutQuery)].filter { $0.count > 1 }
             }
         }
         return plain + escaped.filter { !plain.contains($0) }

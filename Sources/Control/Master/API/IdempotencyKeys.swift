@@ -40,7 +40,7 @@ struct IdempotencyKeys {
         let salted = Value.string(Hashing.digest(scope + call.request.body).description)
         let plain = Value.string(Hashing.digest(call.request.body).description)
         let present = master.members.filter(\.isPresent)
-        let body = present.lacking(.storedSecrets).isEmpty ? salted : plain
+        let digest = present.lacking(.storedSecrets).isEmpty ? salted : plain
         // The first request stores its body's digest, which later ones must match.
         let isFirst = try await Ledger.retrying {
             let seen = try await ledger.values(keys).values
@@ -50,7 +50,7 @@ struct IdempotencyKeys {
             guard seen.isEmpty else { return false }
             let end = Instant(unixSeconds: (period + 2) * Self.periodSeconds)
             try await ledger.post(
-                LedgerWrite.replace(keys[0], nil, by: body) + [.expire(prefixes[0], at: end)]
+                LedgerWrite.replace(keys[0], nil, by: digest) + [.expire(prefixes[0], at: end)]
             )
             return true
         }
@@ -63,8 +63,8 @@ struct IdempotencyKeys {
                 await bestEffort { try await ledger.post([.remove(keys[0])]) }
             }
             // The store recognizes the edit, but has lost its result in a move or a compaction.
-            throw !isFirst && error.problem.kind == .revisionExpired
-                ? Problems.routes.responseNotSaved() : error
+            let isResultLost = !isFirst && error.problem.kind == .revisionExpired
+            throw isResultLost ? Problems.routes.responseNotSaved() : error
         }
     }
 

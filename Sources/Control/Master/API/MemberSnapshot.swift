@@ -139,8 +139,6 @@ struct MemberSnapshot: Sendable {
         (duration.inSeconds * 1_000_000).rounded() / 1_000
     }
 
-    // A member's problems.
-
     func incidents(of member: Member) -> [Reason] {
         member.failures.map(\.reason) + mismatches(of: member)
     }

@@ -103,13 +103,13 @@ struct RunRoutes: RouteGroup {
         guard !record.isDeleted, let keep = record.validJob?.spec.keep else {
             return nil
         }
+        let setting = "keep.runs=\(keep.runs)"
         if isFiltered, keep.runs > Self.countLimit {
             // Counting all would cost more than the list. Each claim raises the fencing token, so
             // that is an upper bound, which is taken as the count if the job has many runs.
             let runs = try await master.runs(of: record.uid, limit: Self.countLimit)
             let claims = runs.first?.fence.rawValue ?? 0
-            return runs.count == Self.countLimit && claims > keep.runs
-                ? "keep.runs=\(keep.runs)" : nil
+            return runs.count == Self.countLimit && claims > keep.runs ? setting : nil
         }
         let runs = try await master.runs(of: record.uid, limit: keep.runs + Self.retentionMargin)
         guard runs.count >= keep.runs, let newest = runs.first, let oldest = runs.last else {
@@ -117,7 +117,8 @@ struct RunRoutes: RouteGroup {
         }
         // A job's runs have consecutive fencing tokens, so a gap means a pruned run.
         let span = newest.fence.rawValue - oldest.fence.rawValue + 1
-        return oldest.fence.rawValue > 1 || span > runs.count ? "keep.runs=\(keep.runs)" : nil
+        let hasGap = oldest.fence.rawValue > 1 || span > runs.count
+        return hasGap ? setting : nil
     }
 
     /// Returns the run, with its progress and results if the holder of its log responds in time.
@@ -148,7 +149,7 @@ struct RunRoutes: RouteGroup {
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
     ) async throws -> RetryPlanView {
         let query = request.query
-        guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
+        if query.isRerun, query.includesChain { throw Problems.starts.againOrGraph() }
         return try await operations.repairs.planRetry(
             of: request.path,
             isAgain: query.isRerun,

@@ -15,10 +15,9 @@ struct StatsRoutes: RouteGroup {
             let query = request.query
             let tenant = request.tenant
             let isPaged = query.page != PageQuery()
-            let asksForDays = query.job != nil || query.days != nil
-            // Only the answer for one day has pages, and it takes neither `job` nor `days`.
-            let isValid = query.day == nil ? !isPaged : !asksForDays
-            guard isValid else { throw Problems.routes.statsQueryInvalid() }
+            let hasJobOrDays = query.job != nil || query.days != nil
+            if query.day == nil, isPaged { throw Problems.routes.statsQueryInvalid() }
+            if query.day != nil, hasJobOrDays { throw Problems.routes.statsQueryInvalid() }
             try await master.store.addUpRuns()  // This brings the stored totals up to date.
             if request.call.filter.isLimited, query.job == nil {
                 return try await totalsOfApp(query, request.call)

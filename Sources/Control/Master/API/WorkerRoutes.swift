@@ -35,9 +35,8 @@ struct WorkerRoutes: RouteGroup {
                 ? [] : try await master.jobs(in: tenant, within: .all).compactMap(\.pause)
             let owners = Set(pauses.flatMap { $0.parts.map(\.owner) })
             for index in items.indices {
-                items[index].isAppPaused = owners.contains(
-                    Pause.Owner(.app, name: items[index].app)
-                )
+                let app = Pause.Owner(.app, name: items[index].app)
+                items[index].isAppPaused = owners.contains(app)
             }
             return listed.listing(of: items)
         }
@@ -89,10 +88,8 @@ struct WorkerRoutes: RouteGroup {
     /// The most recent view is used. Behind a balancer, that node may get only the polls, so the
     /// runs of all nodes that still hear from the worker count.
     static func merged(_ views: [WorkerView]) -> WorkerView? {
-        guard var merged = views.max(by: { ($0.lastSeen ?? .epoch) < ($1.lastSeen ?? .epoch) })
-        else {
-            return nil
-        }
+        let mostRecent = views.max { ($0.lastSeen ?? .epoch) < ($1.lastSeen ?? .epoch) }
+        guard var merged = mostRecent else { return nil }
         merged.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
         for view in views where view.state.known != .silent {
             guard let runs = view.runs, !runs.isEmpty else { continue }

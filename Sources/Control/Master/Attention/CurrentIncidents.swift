@@ -58,8 +58,7 @@ struct CurrentIncidents {
             hasMoreUnschedulable = hasMoreUnschedulable || snapshot.hasMoreUnschedulable
             for (run, job) in snapshot.running { alerts.record(open: run, of: job, at: now) }
         }
-        let timers = try await Self.timerIncidents(master, of: tenant)
-        seen += timers
+        seen += try await Self.timerIncidents(master, of: tenant)
         let present = Set(seen.map(\.incident.topic))
         // A stored incident of a kind that this master checks itself is over if it is not seen now.
         for topic in alerts.open.keys
@@ -70,7 +69,8 @@ struct CurrentIncidents {
         let failures = try await source.runs(of: tenant, besides: known, master)
         let runs = try await Self.bringUpToDate(&alerts, failures: failures, besides: known, master)
         let silences = try await log.silences(at: now)
-        entries = Self.merging(alerts, seen, runs: runs, forAll: tenant == nil).map { entry in
+        let merged = Self.merging(alerts, seen, runs: runs, forAllTenants: tenant == nil)
+        entries = merged.map { entry in
             modified(entry) {
                 $0.silence = silences.first { $0.covers(entry.incident, at: now) }
                 $0.cause = entry.incident.cause.flatMap { alerts[$0] }
@@ -91,9 +91,8 @@ struct CurrentIncidents {
     ) async throws {
         try await self.init(master, of: call.listedTenant, using: source)
         guard let mask = try await JobNameMask(master, for: call) else { return }
-        entries = entries.filter { call.filter.isConcerned(by: $0.incident.topic) }.map(
-            mask.applied
-        )
+        let visible = entries.filter { call.filter.isConcerned(by: $0.incident.topic) }
+        entries = visible.map(mask.applied)
         elsewhere = [:]
     }
 
@@ -181,7 +180,7 @@ struct CurrentIncidents {
         _ alerts: AlertMachine,
         _ seen: [Entry],
         runs: [RunID: RunRecord],
-        forAll: Bool
+        forAllTenants: Bool
     ) -> [Entry] {
         let topics = Set(seen.map(\.incident.topic))
         var merged: Set<Incident.Topic> = []
@@ -195,11 +194,12 @@ struct CurrentIncidents {
             }
             return entry
         }
+        // Several tenants may store a member's incident; show only the default tenant's.
+        func isCopy(_ topic: Incident.Topic) -> Bool {
+            topic.kind.subject == .member && topic.tenant != Tenancy.standard
+        }
         let rest = alerts.incidents.values.filter { $0.isListed && !topics.contains($0.topic) }
-            // Several tenants may store a member's incident; show only the default tenant's copy.
-            .filter {
-                !forAll || $0.topic.kind.subject != .member || $0.topic.tenant == Tenancy.standard
-            }
+            .filter { !(forAllTenants && isCopy($0.topic)) }
             .map { Entry($0, run: $0[.run].flatMap { runs[RunID($0)] }) }
         return (fresh + rest).sorted { $0.order < $1.order }
     }
@@ -368,10 +368,8 @@ extension CurrentIncidents {
         let largeGroups = Dictionary(grouping: unschedulable, by: \.entry.ineligibility)
             .filter { $1.count > Self.nameLimit }
         return shown.compactMap { entry, view in
-            guard entry.incident.topic.kind == .noNode, let group = largeGroups[entry.ineligibility]
-            else {
-                return view
-            }
+            let isUnschedulable = entry.incident.topic.kind == .noNode
+            guard isUnschedulable, let group = largeGroups[entry.ineligibility] else { return view }
             guard group.first?.entry.incident.id == entry.incident.id else { return nil }
             let what = Reasons.health.jobsUnschedulable(
                 group.count,

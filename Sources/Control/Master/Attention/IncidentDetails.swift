@@ -20,7 +20,7 @@ struct IncidentDetails {
     private let filter: AppFilter
     /// The time just before the problems were collected.
     private let began: Instant
-    private var rules: [String: MessageRules] = [:]
+    private var rulesByTenant: [String: MessageRules] = [:]
 
     /// Prepares to add details for `tenant`, or for all tenants if it is `nil`.
     init(_ master: MasterContext, of tenant: String?, within filter: AppFilter) {
@@ -57,7 +57,7 @@ struct IncidentDetails {
         guard let key = incident.topic.job, let id = item.run,
             let record = try await master.replica.object(key),
             let job = record.validJob,
-            item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty,
+            item.kind == .approval || (item.kind == .failing && !job.links.followers.isEmpty),
             let run = try await master.store.run(id)
         else { return }
         if item.kind == .approval {
@@ -76,17 +76,17 @@ struct IncidentDetails {
     ) async throws -> [AttentionView.Notice] {
         let incident = entry.incident
         let tenant = incident.topic.tenant
-        let known =
-            if let known = rules[tenant] { known } else {
+        let rules =
+            if let cached = rulesByTenant[tenant] { cached } else {
                 try await master.replica.messageRules(of: tenant)
             }
-        rules[tenant] = known
-        var notified = try await sentNotices(of: incident, by: known)
+        rulesByTenant[tenant] = rules
+        var notified = try await sentNotices(of: incident, by: rules)
         if notified.isEmpty, let cause = entry.cause {
-            notified = try await sentNotices(of: cause, by: known)
+            notified = try await sentNotices(of: cause, by: rules)
         }
         guard entry.silence == nil else { return notified }
-        let planned = known.plannedAlerts(
+        let planned = rules.plannedAlerts(
             of: incident,
             at: master.clock.now,
             offset: master.zones.offset

@@ -76,7 +76,8 @@ struct OutboxDrain {
         let statement = try run("SELECT MIN(id), MAX(id) FROM \(table) WHERE error IS NOT NULL")
         guard try statement.advance() else { return nil }
         let ids = try statement.cells().compactMap { $0.outboxText.flatMap { Int64($0) } }
-        return ids.count == 2 && ids[0] <= ids[1] && ids[1] < .max ? ids[0]...ids[1] : nil
+        guard ids.count == 2, ids[0] <= ids[1], ids[1] < .max else { return nil }
+        return ids[0]...ids[1]
     }
 
     /// The first rows `o` that meet `condition`, unless a row `r` of the same key meets `earlier`.
@@ -117,7 +118,8 @@ struct OutboxDrain {
     @discardableResult
     private mutating func send(_ rows: [(id: Int64, row: OutboxRow)]) throws -> Int64? {
         guard let last = rows.last?.id else { return nil }
-        var (done, next) = ([Int64](), Int64?.none)
+        var done: [Int64] = []
+        var firstWaiting: Int64?
         var refusedKeys: Set<[String?]> = []
         var newErrors: [String: [Int64]] = [:]
         // The column `sent` tells a later run how long ago the row may have set its timer. The mark
@@ -129,7 +131,7 @@ struct OutboxDrain {
             switch result {
             // An earlier row of the same key must go first. Read on from here unless it is refused.
             case .waiting where refusedKeys.contains([row[.job], row[.key]]): break
-            case .waiting: next = next ?? id
+            case .waiting: firstWaiting = firstWaiting ?? id
             case .applied(let note):
                 done.append(id)
                 refusals[id] = nil
@@ -155,7 +157,7 @@ struct OutboxDrain {
             )
         }
         applied += done.count
-        return next ?? min(last, .max - 1) + 1
+        return firstWaiting ?? (min(last, .max - 1) + 1)
     }
 
     private func set(

@@ -113,9 +113,9 @@ final class SQLChildren: Sendable {
         let spare = state.withLock { state in
             state.spares.firstIndex { $0.tenant == host.tenant }.map { state.spares.remove(at: $0) }
         }
-        let usable = spare?.command == command ? spare?.child : nil  // The same user and limits.
-        // Any other spare was started under a host rule that has since changed.
-        if let spare, usable == nil { dismiss(spare.child) }
+        // A spare with another command was started under a host rule that has since changed.
+        if let spare, spare.command != command { dismiss(spare.child) }
+        let usable = spare?.command == command ? spare?.child : nil
         let child = if let usable { usable } else { try start(command, at: host) }
         // Delay the spare, so that it does not compete with the statement for CPU.
         loop.call(at: SystemClock.monotonic + .milliseconds(50)) { [weak self] in

@@ -52,7 +52,7 @@ struct SQLWork {
                 )
             }
             try prepareGuard(guardRow, on: session)
-            if try isDone(guardRow, on: session) { return nil }
+            guard try insertUnlessDone(guardRow, on: session) else { return nil }
         }
         let rows: Int
         do {
@@ -136,11 +136,11 @@ struct SQLWork {
         )
     }
 
-    /// Inserts the guard row and returns false, or returns true if an earlier run has committed.
-    private func isDone(_ row: GuardRow, on session: Connection) throws -> Bool {
+    /// Returns whether the guard row was inserted; it is not if an earlier run has committed.
+    private func insertUnlessDone(_ row: GuardRow, on session: Connection) throws -> Bool {
         do throws(ODBCError) {
             try row.insert(on: session)
-            return false
+            return true
         } catch {
             bestEffort { try session.rollBack() }
             // The insert fails if a row is already there; without one, the error has another cause.
@@ -149,7 +149,7 @@ struct SQLWork {
             switch found {
             case .isDone(let run):
                 hooks.addNote("already committed by run \(run); nothing was done")
-                return true
+                return false
             case .isStale(let newer, let run):
                 throw SQLFailure(
                     "refused: run \(run) already committed with the newer fencing token \(newer); "
