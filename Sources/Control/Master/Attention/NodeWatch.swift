@@ -52,10 +52,11 @@ final class NodeWatch: Sendable {
     /// Records one check of the members; it is a miss if no live node has a responding runner.
     func record(_ members: [Member], at now: Instant) {
         let nodes = members.filter { $0.role == .node && $0.isPresent }
+        let hasWorkingNode = nodes.contains { !$0.flags[.runnerUnresponsive] }
         state.withLock { state in
             state.aliveSince = nodes.isEmpty ? nil : state.aliveSince ?? now
             if state.misses == 0 { state.firstMiss = now }
-            state.misses = nodes.contains { !$0.flags[.runnerUnresponsive] } ? 0 : state.misses + 1
+            state.misses = hasWorkingNode ? 0 : state.misses + 1
         }
     }
 
@@ -65,7 +66,7 @@ final class NodeWatch: Sendable {
             LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name),
             LocalIncident(.notifierTrouble, of: Incident.notifierSubject, on: master.name),
         ]  // In the same order as their reasons in the loop below.
-        let watch = MessageRuleCache(master.replica)
+        let ruleCache = MessageRuleCache(master.replica)
         await withDiscardingTaskGroup { group in
             await master.monitor.loop(
                 .nodeWatch,
@@ -76,7 +77,7 @@ final class NodeWatch: Sendable {
                 record(members, at: master.clock.now)
                 for (index, reason) in [outageReason, state.withLock(\.notifierStall)].enumerated()
                 where reason != nil || alarms[index].isActive {
-                    let rules = try await watch.current()
+                    let rules = try await ruleCache.current()
                     let results = attempts.withLock { $0.removeValue(forKey: index) } ?? [:]
                     for (channel, attempt) in results {
                         alarms[index].record(attempt, from: channel)

@@ -81,11 +81,9 @@ struct GraphViewer {
     func countNotRun(after run: RunRecord) async throws -> Int {
         let name = run.name.name
         // A downstream job counts only if it would have run had every run succeeded.
-        let dependents = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
-        let jobs = graph.followers(of: name).filter(dependents.contains).filter(filter.admits)
-            .compactMap {
-                graph.members[$0]?.uid
-            }
+        let expected = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
+        let names = graph.followers(of: name).filter(expected.contains).filter(filter.admits)
+        let jobs = names.compactMap { graph.members[$0]?.uid }
         return try await steps(of: jobs, at: run.key.scheduledTime).steps.count {
             guard let step = $0 else { return false }
             return step.endedWithoutRun && !step.isSkippedByPause
@@ -110,7 +108,7 @@ struct GraphViewer {
         let steps = try await master.store.steps(
             of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) }
         )
-        let isInProgress = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
+        let isInProgress = steps.compactMap(\.self).contains { !$0.isFinished && !$0.isStandalone }
         return (steps, isInProgress)
     }
 

@@ -104,17 +104,16 @@ struct DoctorRoutes: RouteGroup {
             let fix = "rota-master recovery create"
             results.append(.warn(.settings, Reasons.checks.noRecoveryFile(), fix: fix))
         }
-        let running = master.members.filter { $0.role == .master && $0.isPresent }.map(
-            \.httpAddress
-        )
+        let liveMasters = master.members.filter { $0.role == .master && $0.isPresent }
         let certificate = master.client.certificates?.certificate
         for token in try await JoinTokens(master.store).all()
         where !token.hasExpired(at: master.clock.now) {
             let isUsable = token.addresses.contains { address in
+                if liveMasters.contains(where: { $0.httpAddress == address }) { return true }
                 // A DNS name that the certificate covers counts too, as it can follow the masters.
                 guard SocketAddress(address) == nil, let (host, _) = SocketAddress.split(address)
-                else { return running.contains(address) }
-                return running.contains(address) || certificate?.covers(host) == true
+                else { return false }
+                return certificate?.covers(host) == true
             }
             guard !isUsable else { continue }
             let fix = "rota cluster join-token create --help"

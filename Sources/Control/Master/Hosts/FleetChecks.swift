@@ -35,8 +35,8 @@ enum FleetChecks {
     /// The findings for nodes that have a session, but are missing or shown as stopped in gossip.
     static func missingFromGossip(_ liveNodes: [NodeName], among members: [Member]) -> [CheckResult]
     {
-        liveNodes.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map
-        {
+        let inGossip = Set(members.filter { $0.state != .left }.map(\.name))
+        return liveNodes.filter { !inGossip.contains($0) }.map {
             .fail(.ports, Reasons.checks.gossipUnreachable($0), fix: Reasons.checks.openGossip())
                 .about($0)
         }

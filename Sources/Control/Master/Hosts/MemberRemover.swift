@@ -100,18 +100,18 @@ struct MemberRemover: Sendable {
             if !session.isGone { try await pause(session.term * Self.termsToWait) }
             _ = try await master.store.expire(session.id, observed: session.beat)
         }
-        let left = try await sessions()
-        guard !left.contains(where: \.isLive) else {
+        let remaining = try await sessions()
+        guard !remaining.contains(where: \.isLive) else {
             throw Problems.hosts.memberStillActive(name, false)
         }
-        var busy: [SessionID] = []  // The sessions whose open runs are taken over here.
-        for session in left.filter({ $0.openRuns > 0 }).map(\.id) {
-            let list = try await master.store.peerList(of: session)
+        var toTakeOver: [SessionID] = []
+        for session in remaining.filter({ $0.openRuns > 0 }).map(\.id) {
+            let peerList = try await master.store.peerList(of: session)
             // Only a node with a peer list can continue its runs during an outage.
-            if isConfirmedGone || list == nil { busy.append(session) }
+            if isConfirmedGone || peerList == nil { toTakeOver.append(session) }
         }
-        guard !busy.isEmpty else { return 0 }
-        return try await takeOver(busy, in: master.store)
+        guard !toTakeOver.isEmpty else { return 0 }
+        return try await takeOver(toTakeOver, in: master.store)
     }
 
     private func sessions() async throws -> [LockLease.SessionView] {

@@ -108,8 +108,7 @@ extension BackfillStatusView {
                 item.scheduledTime = found.scheduledTime
                 item.state = OpenEnum(found.state)
                 let job = found.run?.name.name ?? found.pausedJob
-                // Omit the job and its run if the caller's app filter hides that job.
-                guard job.map(filter.admits) != false else { return }
+                if let job, !filter.admits(job) { return }
                 item.job = job
                 item.run = found.run?.id
             }

@@ -122,12 +122,12 @@ struct JobPage {
         guard !jobs.items.isEmpty else { return encoded }
         let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
-        let decided = try await master.store.cursors(of: jobs.items.map(\.uid))
+        let scheduleCursors = try await master.store.cursors(of: jobs.items.map(\.uid))
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
-            // Only a full view is cached: all fields, no app limit, and no cursor in the future.
-            let isCacheable =
-                paths.isEmpty && !call.filter.isLimited
-                && decided[record.uid]?.isAhead(of: now) != true
+            let decidedThrough = scheduleCursors[record.uid]
+            let isFullView = paths.isEmpty && !call.filter.isLimited
+            let isDecidedAhead = decidedThrough?.isAhead(of: now) ?? false
+            let isCacheable = isFullView && !isDecidedAhead
             let source = JobJSONCache.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
@@ -141,7 +141,7 @@ struct JobPage {
                 guard encoded.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
-            let view = try await viewer.view(record, recent, cursor: decided[record.uid], at: now)
+            let view = try await viewer.view(record, recent, cursor: decidedThrough, at: now)
             let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
             if isCacheable {
                 master.jobJSONCache.store(bytes, view, of: record.uid, from: source, at: now)

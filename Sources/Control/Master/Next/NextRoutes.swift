@@ -67,7 +67,8 @@ struct NextRoutes: RouteGroup {
         }
 
         func matches(_ job: Job) -> Bool {
-            label.map { label in job.spec.labels.contains { $0.lowercased() == label } } ?? true
+            guard let label else { return true }
+            return job.spec.labels.contains { $0.lowercased() == label }
         }
     }
 

@@ -47,28 +47,27 @@ struct RunDiffRoutes: RouteGroup {
         view.hasAllLines = false
         guard let ours = await ours, let theirs = await theirs else { return view }
         // Numbers are ignored, except in a failure's last line, where one may be an HTTP status.
-        let last = ours.lines.lastIndex {
+        let lastNonBlank = ours.lines.lastIndex {
             $0.line.stream != .note && $0.line.text.contains { $0 > UInt8(ascii: " ") }
         }
-        let exact = RunState.failures.contains(run.state) ? last : nil
-        let exactOffset = exact.map { ours.lines[$0].offset }
-        let indexes = RunDifference.newLines(
+        let exactIndex = RunState.failures.contains(run.state) ? lastNonBlank : nil
+        let exactOffset = exactIndex.map { ours.lines[$0].offset }
+        let newIndices = RunDifference.newLines(
             ours.lines.map(\.line.text),
             beside: theirs.lines.map(\.line.text),
-            exact: exact
+            exact: exactIndex
         )
-        view.lines = indexes.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
+        let newInTail = newIndices.map { ours.lines[$0] }
+        view.lines = newInTail.suffix(Self.lineLimit).map {
             Encoded(reading: $0.line.value(at: $0.offset))
         }
         view.hasAllLines =
-            !run.state.isOpen && ours.isWhole && theirs.isWhole && indexes.count <= Self.lineLimit
+            !run.state.isOpen && ours.isWhole && theirs.isWhole && newInTail.count <= Self.lineLimit
         // The first new lines may precede the tails, so the beginnings of the logs are read too.
         async let ourStart = lines(before: ours, of: run, bytes: Self.logBytes)
         async let theirStart = lines(before: theirs, of: other, bytes: Self.otherLogBytes)
         guard let ourStart = await ourStart, let theirStart = await theirStart else { return view }
-        let candidates = (ourStart + indexes.map { ours.lines[$0] }).filter {
-            $0.line.stream != .note
-        }
+        let candidates = (ourStart + newInTail).filter { $0.line.stream != .note }
         // Their tail is needed only for `ourStart`, since our tail was compared with it above.
         let first = RunDifference.newLines(
             candidates.map(\.line.text),
@@ -118,18 +117,18 @@ struct RunDiffRoutes: RouteGroup {
     private func lastSuccess(before run: RunRecord) async throws -> RunRecord? {
         guard run.cause.timer == nil else { return try await recentTimerSuccess(before: run) }
         var filter = RunFilter.matching(job: run.key.job, states: [.succeeded], before: run.id)
-        var other: RunRecord?
+        var fallback: RunRecord?
         // Read up to three pages. Without the same shard, any from another scheduled time is used.
         for limit in [20, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)
             let real = runs.filter { !$0.values.isMarkedOutcome }
             if let same = real.first(where: run.isSameShard) { return same }
-            other = other ?? real.first { $0.key.scheduledTime != run.key.scheduledTime }
+            fallback = fallback ?? real.first { $0.key.scheduledTime != run.key.scheduledTime }
             guard runs.count == limit else { break }
             filter.before = runs.last?.id
         }
-        return other
+        return fallback
     }
 
     private func addValues(

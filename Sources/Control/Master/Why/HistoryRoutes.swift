@@ -56,10 +56,9 @@ struct HistoryRoutes: RouteGroup {
         // A first draft shows which times need further facts; with those, the page is rebuilt.
         var history = JobHistory(facts, from: start, limit: limit)
         for time in history.pausedTimes {
-            // The pause is the first job's if `timeline` shows one, and otherwise this job's own.
-            let held =
-                facts.timeline.span(at: time)?.period.isPaused == true ? first.record : record
-            facts.windows[time] = try await operations.windows.window(catchingUp: time, of: held)
+            let isFirstJobPaused = facts.timeline.span(at: time)?.period.isPaused ?? false
+            let paused = isFirstJobPaused ? first.record : record
+            facts.windows[time] = try await operations.windows.window(catchingUp: time, of: paused)
         }
         try await countRuns(of: record.uid, after: history.unrecordedTimes, to: &facts)
         if !facts.windows.isEmpty || !facts.newerRuns.isEmpty {
@@ -79,9 +78,8 @@ struct HistoryRoutes: RouteGroup {
             guard index < Self.readLimit else {
                 return facts.markUnread(before: time + .milliseconds(1))  // Includes `time`.
             }
-            guard let count = try await why.newerRuns(job, than: time, kept), count < kept else {
-                return
-            }
+            let count = try await why.newerRuns(job, than: time, upTo: kept)
+            guard let count, count < kept else { return }
             facts.newerRuns[time] = count
         }
     }
@@ -132,7 +130,7 @@ struct HistoryRoutes: RouteGroup {
         // With one run per time, two extra leave more than a page after the oldest is dropped.
         var filter = RunFilter.matching(job: job, through: end, limit: max(limit, 50) + 2)
         filter.isByScheduledTime = true
-        var count = 0
+        var runCount = 0
         for read in 1...Self.readLimit {
             let runs = try await master.runs(filter)
             var times = Dictionary(grouping: runs, by: \.key.scheduledTime)
@@ -147,9 +145,9 @@ struct HistoryRoutes: RouteGroup {
                 }
             }
             facts.runs.merge(times) { $1 }
-            count += times.values.joined().count
+            runCount += times.values.joined().count
             guard isFull, let oldest = times.keys.min() else { break }
-            guard facts.runs.count < limit, read < Self.readLimit, count < Self.shardLimit else {
+            guard facts.runs.count < limit, read < Self.readLimit, runCount < Self.shardLimit else {
                 facts.markUnread(before: oldest)
                 break
             }

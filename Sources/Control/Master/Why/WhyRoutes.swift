@@ -132,9 +132,8 @@ struct WhyRoutes: RouteGroup {
         }
         var others = waiting.map(\.key.scheduledTime) + timesInChain
         if let requested {
-            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(
-                \.key.scheduledTime
-            )
+            let matchingRuns = try await runs(job, in: WhyQuestion.matchRange(of: requested))
+            others += matchingRuns.map(\.key.scheduledTime)
         }
         let question = WhyQuestion(requested, at: now, along: timeline, besides: others)
         // If `given` was resolved to a start delayed by jitter, a skip at `given` may disprove it.
@@ -272,7 +271,7 @@ struct WhyRoutes: RouteGroup {
         }
         facts.cursor = try await master.store.cursors(of: [uid])[uid]
         if facts.runs.isEmpty, facts.skip == nil, let cursor = facts.cursor, at <= cursor {
-            facts.newerRuns = try await newerRuns(record.uid, than: at, facts.job.spec.keep.runs)
+            facts.newerRuns = try await newerRuns(uid, than: at, upTo: facts.job.spec.keep.runs)
         }
         if facts.runs.contains(where: \.state.isOpen) {
             facts.liveSessions = try await master.liveSessions()
@@ -320,11 +319,12 @@ struct WhyRoutes: RouteGroup {
     }
 
     /// The number of runs after `time`, up to `kept`; `nil` if `countLimit` ends the count sooner.
-    func newerRuns(_ job: UID, than time: Instant, _ kept: Int) async throws -> Int? {
+    func newerRuns(_ job: UID, than time: Instant, upTo kept: Int) async throws -> Int? {
         var filter = RunFilter.matching(job: job, from: time + .milliseconds(1))
         filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
-        return count < filter.limit || filter.limit == kept ? count : nil
+        let isCutShort = count >= filter.limit && filter.limit < kept
+        return isCutShort ? nil : count
     }
 }

@@ -125,11 +125,12 @@ package struct AppRegistry: OperationService {
             }
             guard !new.isEmpty else { return numbers }
             var taken = Set(numbers.values)
-            for (app, number) in new {
-                // Take the first candidate that is still free; inserting it reserves it.
-                numbers[app] = ([number ?? 1] + (1...taken.count + 1)).first {
-                    taken.insert($0).inserted
-                }
+            for (app, requested) in new {
+                var number = requested ?? 1
+                if taken.contains(number) { number = 1 }
+                while taken.contains(number) { number += 1 }
+                taken.insert(number)
+                numbers[app] = number
             }
             if numbers.count > TenantLimit.apps.count {
                 numbers = numbers.filter { wanted.keys.contains($0.key) }

@@ -36,8 +36,8 @@ struct DeclarationAttempt {
         let now = editor.clock.now
         let isRecent = state.changedAt.duration(to: now) < Self.startupTime
         // A build that was declared just now counts as active before the nodes know its workers.
-        let greatest = max(newestLiveBuild, isRecent ? state.build : 0)
-        if code.build >= greatest { try await renameJobs() }
+        let activeBuild = max(newestLiveBuild, isRecent ? state.build : 0)
+        if code.build >= activeBuild { try await renameJobs() }
         try await reviewFormerNames()
         try await usePresentNames()
         state.sets.adopt(Set(state.specs.keys), of: state.build, at: now)
@@ -49,13 +49,13 @@ struct DeclarationAttempt {
                 try await takeOverJobs(at: now)
                 throw problem
             }
-            guard code.build >= greatest else {
+            guard code.build >= activeBuild else {
                 try await record(as: .superseded, at: now)
                 let changed = try await takeOverJobs(at: now)
                 let results = code.specs.keys.map {
                     DeclarationView.Outcome($0, changed.contains($0) ? .update : .unchanged)
                 }
-                return modified(view(of: results, at: now)) { $0.supersededBy = greatest }
+                return modified(view(of: results, at: now)) { $0.supersededBy = activeBuild }
             }
             guard let results = try await apply(at: now) else { continue }
             try await takeOverJobs(at: now)
@@ -111,9 +111,9 @@ struct DeclarationAttempt {
         func hasReports(_ state: AppState) -> Bool {
             state.log.hasReports || !state.sets.contested(since: now - grace).isEmpty
         }
-        let isChanged =
-            state.isNew || !plan.edits.isEmpty || next.jobs != state.jobs
-            || next.build != state.build || hasReports(state) && !hasReports(next)
+        let changesJobs = !plan.edits.isEmpty || next.jobs != state.jobs
+        let endsReports = hasReports(state) && !hasReports(next)
+        let isChanged = state.isNew || changesJobs || next.build != state.build || endsReports
         if isChanged { next.changedAt = editor.clock.now }
         do {
             try await commit(plan.edits, next, endsIncident: isChanged && !next.log.hasReports)
@@ -167,8 +167,8 @@ struct DeclarationAttempt {
         var contested: [String: Problem] = [:]
         if code.process == nil {
             let kept = next.sets.specsToKeep(present, against: code.specs, at: now)
-            for job in kept.keys where !isOnlyWorker {
-                contested[job] = Problems.apps.jobContested(job)
+            if !isOnlyWorker {
+                for job in kept.keys { contested[job] = Problems.apps.jobContested(job) }
             }
         }
         for (job, owner) in next.log.owners(of: differing, against: code, among: live, at: now) {

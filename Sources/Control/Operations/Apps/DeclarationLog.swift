@@ -114,11 +114,11 @@ struct DeclarationLog: Equatable {
     mutating func endReports(besides code: Declaration, among live: LiveWorkers, at now: Instant) {
         let since = sender(of: code)?.since ?? now
         for (id, record) in records where id != code.id && record.isReported {
-            let isRecent = record.unlistedSeen.duration(to: now) < Self.unlistedTimeout
+            let hasRecentUnlisted = record.unlistedSeen.duration(to: now) < Self.unlistedTimeout
             let isAlive =
                 liveSender(of: record, among: live, at: now) != nil
                 || hasUnlisted(record, besides: code, among: live, at: now)
-                || code.process == nil && isRecent
+                || (code.process == nil && hasRecentUnlisted)
             let isUnfixed = record.state == .refused && since < record.since
             let isCurrent = isAlive && record.build >= code.build
             records[id]?.isReported = isCurrent || isUnfixed
@@ -159,7 +159,7 @@ struct DeclarationLog: Equatable {
         if contested.isEmpty { record.contestedSince = .epoch }
         let isLasting = record.contestedSince.duration(to: now) >= grace
         let conflict = isLasting ? contested.min { $0.key < $1.key }?.value : nil
-        let problem = state == .superseded ? nil : code.refusalSummary ?? conflict
+        let problem = state == .superseded ? nil : (code.refusalSummary ?? conflict)
         record.isReported = problem != nil
         records[code.id] = record
         trim(at: now)

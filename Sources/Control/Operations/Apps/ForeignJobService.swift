@@ -52,9 +52,9 @@ package struct ForeignJobService: OperationService {
                 // Keep the fields that are not replaced, except the anchor (where intervals count
                 // from), which the editor keeps if needed.
                 let anchor = ScheduleRules.name(of: \.bounds.anchor)
-                var merged = Value.object(
-                    (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
-                ).with(value.object ?? [:])
+                let dropped = (fields ?? []).union([anchor])
+                let kept = (former ?? [:]).filter { !dropped.contains($0.key) }
+                var merged = Value.object(kept).with(value.object ?? [:])
                 let secret = try await applyPassword(password, of: name, in: &merged, as: caller)
                 merged = try await editor.tenant(key.tenant).completing(merged, replacing: present)
                 let spec = try await editor.spec(merged, replacing: present, tenant: key.tenant)

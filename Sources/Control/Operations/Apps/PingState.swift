@@ -65,9 +65,8 @@ package struct PingState: Equatable, Sendable {
         let endMarker = "\(id) \(signal.failure == nil)"
         if ![.start, .log].contains(signal), !id.isEmpty, lastEnd == endMarker { return nil }
         if !body.isEmpty {
-            text =
-                String(decoding: (text + body).utf8.suffix(Self.textBytes), as: UTF8.self)
-                + (body.last?.isNewline == true ? "" : "\n")
+            text = String(decoding: (text + body).utf8.suffix(Self.textBytes), as: UTF8.self)
+            if body.last?.isNewline != true { text += "\n" }
         }
         var inputs: [String: String] = [:]
         switch signal {
@@ -130,9 +129,9 @@ extension PingTask {
     /// When the end after the one at `time` is expected; time in a pause does not count.
     func due(after time: Instant, of job: Job, zones: ZoneCatalog) -> Instant? {
         var last = max(time, job.resumedAt)
-        let schedule = schedule.map { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
+        let parsed = schedule.flatMap { zones.schedule($0, zone: job.spec.timeZone, seed: "0") }
         func next(after last: Instant) -> Instant? {
-            schedule.map { $0?.next(after: last) } ?? last + period  // `period` if unscheduled.
+            schedule == nil ? last + period : parsed?.next(after: last)
         }
         // A pause that begins before the next ping is overdue restarts the wait at its end.
         for pause in job.plannedPauses.map(\.activated) where last < pause.end {

@@ -105,13 +105,13 @@ package struct Restore: OperationService {
             let policy = record.salvagedJob.map { ClaimPolicy($0) }
             edits.append(object.edit(from: backup, policy: policy))
         }
-        // `earlier` is a job that a previous call has restored; the missed times then end there.
-        let earlier = objects.first {
+        // If a previous call has restored a job, the missed times end at the time of that call.
+        let restoredJob = objects.first {
             $0.record.key.kind == .job && !$0.record.isDeleted
                 && present[$0.record.key] == $0.record.uid
         }
         var until = clock.now
-        if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
+        if let restoredJob { until = try await restoreTime(of: restoredJob) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do {
             if !edits.isEmpty {

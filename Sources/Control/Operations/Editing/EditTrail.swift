@@ -94,10 +94,10 @@ package struct EditTrail {
             return (object["spec"] ?? object).with(others.compactMapValues(\.self))
         }
         // This field changes whenever a user sets the encrypted values.
-        let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
-        return compare(fields(old), fields(new))
-            + (isRewritten && new[EncryptedValues.timeField] != nil
-                ? [SpecDiff.encryptedValueChanged] : [])
+        let setAt = new[EncryptedValues.timeField]
+        let isRewritten = setAt != nil && setAt != old[EncryptedValues.timeField]
+        let lines = compare(fields(old), fields(new))
+        return isRewritten ? lines + [SpecDiff.encryptedValueChanged] : lines
     }
 
     private func archiveWrites(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {

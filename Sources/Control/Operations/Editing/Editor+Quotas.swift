@@ -25,15 +25,15 @@ extension Editor {
             return []
         }
         // Tokens are stored under `system`, so their own tenant is read from the body.
-        let isToken = first.key.kind == .token
-        let name =
-            isToken ? JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? "" : first.key.tenant
+        var name = first.key.tenant
+        if first.key.kind == .token {
+            name = JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? ""
+        }
         let guardKey = LedgerKind.editTurn.key(name)
         let found = try await ledger.values(StoredTenant.keys(of: name) + [guardKey])
         let limits = try StoredTenant(name, among: found).spec.quotas
-        let kinds = Set(edits.map(\.key.kind))
-        let quotas = Quota.allCases.filter {
-            limits[$0] != nil && $0.kind.map(kinds.contains) == true
+        let quotas = Quota.allCases.filter { quota in
+            limits[quota] != nil && edits.contains { $0.key.kind == quota.kind }
         }
         guard !quotas.isEmpty else { return [] }
         try await catchUp()

@@ -37,8 +37,8 @@ struct ManifestReader {
     private var budget = CommitBudget()
     /// The objects that the manifests so far have named.
     private var seen: Set<ObjectKey> = []
-
-    private var previewsLeft = 20  // Goes negative once 20 schedules have been previewed.
+    /// The number of schedules considered for a preview so far.
+    private var scheduleCount = 0
 
     init(
         _ editor: Editor,
@@ -188,10 +188,11 @@ struct ManifestReader {
         guard let schedule = job.schedule(uid: uid, under: rule, in: editor.zones) else {
             return nil
         }
-        previewsLeft -= 1
-        guard previewsLeft >= 0 || schedule.hasNotes(at: moment) else { return nil }
+        scheduleCount += 1
+        let isWithinLimit = scheduleCount <= 20
+        guard isWithinLimit || schedule.hasNotes(at: moment) else { return nil }
         // `firstOpenTime` reads the store, so only the first 20 previews use it.
-        let start = previewsLeft >= 0 ? try await editor.firstOpenTime(of: uid, job) : moment
+        let start = isWithinLimit ? try await editor.firstOpenTime(of: uid, job) : moment
         return ScheduleView(schedule, of: job, at: moment, startingAfter: start)
     }
 

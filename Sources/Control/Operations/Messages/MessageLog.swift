@@ -45,8 +45,7 @@ package struct MessageLog: Sendable {
                 for message in part {
                     let key = MessageKeys.state(message.id)
                     let old = stored[key].map { Message($0, document: .null) }
-                    // Write only a new message, or one that has to start over.
-                    guard old?.needsResend(in: message.run) != false else { continue }
+                    if let old, !old.needsResend(in: message.run) { continue }
                     writes.append(.expect(key, stored[key].map { JSON.bytes($0) }))
                     let additions = MessageKeys.writes(adding: message, keep: keep)
                     // The first two writes are the state and the document. A message that starts
@@ -177,8 +176,6 @@ package struct MessageLog: Sendable {
     /// The unexpired silences of all tenants.
     package func silences(at now: Instant) async throws -> [Silence] {
         try await ledger.values(under: MessageKeys.silences).map { Silence(lenient: $0.value) }
-            .filter {
-                $0.until > now
-            }
+            .filter { $0.until > now }
     }
 }
