@@ -63,11 +63,12 @@ struct SessionRoutes: Sendable {
     /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
     private func signOut(_ id: String?, _ call: Call) async throws -> Reply<Nothing> {
         let source = sessions.caller(of: call).source
-        // Any caller may end its own session; ending others requires unrestricted rights.
-        if id == nil || id != call.principal.session { try await requireAllRights(call) }
+        let endsOtherSessions = id == nil || id != call.principal.session
+        if endsOtherSessions { try await requireAllRights(call) }
         try await sessions.accounts.signOut(try account(call), session: id, by: source)
         let done = HTTPResponse(status: 204)
-        guard id == nil || id == call.principal.session else { return .other(done) }
+        let endsOwnSession = id == nil || id == call.principal.session
+        guard endsOwnSession else { return .other(done) }
         return .other(sessions.settingCookie(nil, in: done, to: call.request))
     }
 

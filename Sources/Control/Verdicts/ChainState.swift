@@ -48,9 +48,8 @@ package struct ChainState: Sendable {
     /// Returns `nil` if it is the job's own work for that time, which the report already explains.
     func obstacle(for facts: WhyFacts) -> Obstacle? {
         // Ignore future times, and those before the job's creation unless it has work for them.
-        guard facts.createdAt < facts.at || facts.step != nil || !facts.waiting.isEmpty,
-            facts.at <= facts.now
-        else { return nil }
+        let hasWork = facts.step != nil || !facts.waiting.isEmpty
+        guard facts.at <= facts.now, facts.createdAt < facts.at || hasWork else { return nil }
         let upstream = related(to: facts.name) { Array($0.spec.flow.after.keys) }
         let downstream = related(to: facts.name) { Array($0.links.followers.keys) }
         for step in upstream + downstream {
@@ -76,10 +75,9 @@ package struct ChainState: Sendable {
         let (time, now, isFirst) = (facts.at, facts.now, !step.job.spec.isFollower)
         let isSerial = isFirst && step.job.spec.flow.isSerial
         if let own = step.obstacle(to: time, at: now) {
-            let obstacle = step.start(for: time).flatMap { step.diagnosis(of: .start($0)) }?
-                .obstacle
+            let diagnosis = step.start(for: time).flatMap { step.diagnosis(of: .start($0)) }
             let isQueued =
-                switch obstacle {
+                switch diagnosis?.obstacle {
                 case .refused(.busyChain), .earlierBackfill: true
                 default: isSerial
                 }
@@ -108,7 +106,8 @@ package struct ChainState: Sendable {
             + step.waiting.filter { !$0.cause.isBackfill }.map(\.key)
         let own = keys.map(\.scheduledTime).min().flatMap { step.obstacle(to: $0, at: now) }
         let earlier = isSerial ? oldestWork(at: now) ?? own : own
-        return earlier.flatMap { $0.time < time ? $0 : nil }
+        guard let earlier, earlier.time < time else { return nil }
+        return earlier
     }
 
     /// The obstacle to the oldest time that has entered the chain and not left it.
@@ -133,12 +132,12 @@ extension ChainState.Step {
 
     /// Why the job has not finished `time`; `nil` if it has neither a run nor a start for it.
     fileprivate func obstacle(to time: Instant, at now: Instant) -> ChainState.Obstacle? {
-        if let run = openRuns.last(where: { $0.key.scheduledTime == time }) { return runs(run) }
+        if let run = openRuns.last(where: { $0.key.scheduledTime == time }) { return blocker(run) }
         guard let start = start(for: time), let wait = diagnosis(of: .start(start)) else {
             return nil
         }
         if wait.obstacle == .refused(.overlap), let run = openRuns.min(by: { $0.id < $1.id }) {
-            return runs(run)
+            return blocker(run)
         }
         if case .allow = job.spec.overlap { return obstacle(wait) }
         // If runs must not overlap, a due start waits for the pending retry of an earlier time.
@@ -161,7 +160,7 @@ extension ChainState.Step {
     }
 
     /// The obstacle that an open run is: its node is dead, it awaits approval, or it is running.
-    private func runs(_ run: RunRecord) -> ChainState.Obstacle {
+    private func blocker(_ run: RunRecord) -> ChainState.Obstacle {
         let isLost = lostRuns.contains(run.id) && !run.outlivesNode
         let wait = isLost ? Reasons.waits.stepOnDeadNode(run.node) : run.approvalWait(job.spec)
         let state = wait ?? Reasons.waits.stepRunning(run.node, run.claimedAt)

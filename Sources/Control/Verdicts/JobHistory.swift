@@ -24,13 +24,13 @@ package struct JobHistory: Sendable {
     /// - Complexity: Depends on the number of facts, not on the number of scheduled times.
     package init(_ facts: HistoryFacts, from start: HistoryCursor, limit: Int) {
         var changes = facts.changes.filter { $0.position < start }[...]
-        // Each time in `single` gets its own entry; others share one, back to the next bound.
-        let single = facts.recordedTimes.union(facts.unscheduledSkipTimes)
-        let bounds = facts.bounds + changes.map(\.position.time) + single
+        // Each of `separateTimes` gets its own entry; others share one, back to the next bound.
+        let separateTimes = facts.recordedTimes.union(facts.unscheduledSkipTimes)
+        let bounds = facts.bounds + changes.map(\.position.time) + separateTimes
         var position = start
         while true {
             let due = facts.timeline.instant(atOrBefore: min(position.time, facts.common.now))
-            let recorded = single.lazy.filter { [position] in $0 <= position.time }.max()
+            let recorded = separateTimes.lazy.filter { [position] in $0 <= position.time }.max()
             let candidates = [due, recorded, changes.first?.position.time]
             let newest = candidates.compactMap(\.self).max()
             // Older records have not been read, so the page ends here.
@@ -47,7 +47,7 @@ package struct JobHistory: Sendable {
                 entries.append(changes.removeFirst().entry)
                 (position, lastCause) = (change.position, nil)
             } else {
-                let bound = single.contains(time) ? nil : bounds.filter { $0 < time }.max()
+                let bound = separateTimes.contains(time) ? nil : bounds.filter { $0 < time }.max()
                 position = HistoryCursor(bound ?? time - Self.tick)
                 if facts.newerRuns[time] != nil {
                     // The run limit has pruned none of these; stop where the age limit may have.
@@ -135,11 +135,13 @@ extension HistoryFacts {
             ) {
                 var entry = HistoryEntryView()
                 (entry.kind, entry.at) = (OpenEnum(kind), time)
-                if order <= 2 { (entry.author, entry.version) = (head.author, head.version) }
+                let isMadeByAuthor = order <= 2
+                if isMadeByAuthor { (entry.author, entry.version) = (head.author, head.version) }
                 if kind == .edit { entry.edits = version.diff }
                 if !text.isEmpty { (entry.reasonText, entry.reason) = (text, .relaying(text)) }
                 // A planned pause begins and ends before a run that is due at the same time.
-                let place = order > 3 ? time - .milliseconds(1) : time
+                let isPlanned = order >= 4
+                let place = isPlanned ? time - .milliseconds(1) : time
                 found.append((HistoryCursor(place, rank: head.version * 100 + Int64(order)), entry))
             }
             let present = version.pauses(at: head.updated)
@@ -153,17 +155,17 @@ extension HistoryFacts {
             if let added { add(.pause, 2, at: head.updated, added.summary) }
             if resumes { add(.resume, 2, at: head.updated) }
 
-            let replaced = index == 0 ? common.now : versions[index - 1].head.updated
+            let replacedAt = index == 0 ? common.now : versions[index - 1].head.updated
             var ends: Set<Instant> = []
             // Whether `end` falls in this version and no pause follows; each `end` counts once.
             func isResumed(after end: Instant) -> Bool {
-                head.updated <= end && end < replaced && ends.insert(end).inserted
+                head.updated <= end && end < replacedAt && ends.insert(end).inserted
                     && version.pauses(at: end + .milliseconds(1)).isEmpty
             }
             if let end = version.pause.map(Pause.init(lenient:))?.until, isResumed(after: end) {
                 add(.resume, 3, at: end)
             }
-            for (number, pause) in zip(2..., version.planned) where pause.since <= replaced {
+            for (number, pause) in zip(2..., version.planned) where pause.since <= replacedAt {
                 if pause.since > head.updated {
                     add(.pause, number * 2, at: pause.since, pause.summary)
                 }

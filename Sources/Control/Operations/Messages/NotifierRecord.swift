@@ -99,7 +99,8 @@ package struct NotifierRecord: Sendable {
         guard let nodes = hostFailures[Self.key(of: channel)] else {
             return !hasCapacity(for: channel)
         }
-        return nodes[node.text].map { $0.duration(to: now) < Self.hostFailureLifetime } == true
+        guard let failedAt = nodes[node.text] else { return false }
+        return failedAt.duration(to: now) < Self.hostFailureLifetime
     }
 
     /// Whether earlier notifiers failed on `channel` because of their hosts, but this one has not.
@@ -148,8 +149,8 @@ package struct NotifierRecord: Sendable {
         }
         let lastSign = max(lastActive ?? since, since)
         // A notifier of 0.2.0 sets `node` but not `lastActive`, so its stall cannot be detected.
-        guard lastActive != nil || node.isEmpty, lastSign.duration(to: now) > Self.stallTimeout
-        else { return ofTenants }
+        if lastActive == nil, !node.isEmpty { return ofTenants }
+        guard lastSign.duration(to: now) > Self.stallTimeout else { return ofTenants }
         let stall = Reasons.notifier.notifierStalled(Instant(unixSeconds: lastSign.unixSeconds))
         let hint = "journalctl -u rota-node -g courier" + (node.isEmpty ? "" : ", on \(node)")
         return [NotifierIncident(tenant: nil, what: stall, hint: hint)] + ofTenants

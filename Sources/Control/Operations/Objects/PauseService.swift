@@ -101,8 +101,8 @@ package struct PauseService: OperationService {
     ) throws -> ObjectUpdate {
         try caller.require(.resumeJob)
         return editingPause(of: caller.job(name), expectation) { job, moment in
-            job.pause == nil && !job.isPaused(at: moment)
-                ? nil : job.resumed(from: reason, at: moment)
+            guard job.pause != nil || job.isPaused(at: moment) else { return nil }
+            return job.resumed(from: reason, at: moment)
         }
     }
 
@@ -198,8 +198,8 @@ package struct PauseService: OperationService {
             // The store's clock may differ slightly from the clock that stamped the edit.
             let time = step.pausedAt ?? clock.now
             let near = (time - .seconds(1))...(time + .seconds(1))
-            return span.overlaps(near) && !others.contains { $0.contains(time) }
-                ? scheduledTime : nil
+            if others.contains(where: { $0.contains(time) }) { return nil }
+            return span.overlaps(near) ? scheduledTime : nil
         }
     }
 

@@ -81,19 +81,19 @@ package struct ReopeningService: OperationService {
 
     /// The times that a backfill or a mark has dealt with, or that have a run for another reason.
     private func takenTimes(of job: ObjectRecord, since: Instant) async throws -> [TimeRange] {
-        var keys = try await store.pendingStarts(of: job.uid).map { ($0.key, $0.cause) }
+        var work = try await store.pendingStarts(of: job.uid).map { (key: $0.key, cause: $0.cause) }
         var marked: [Instant] = []
         var page = RunFilter.matching(job: job.uid, limit: 1_000)
         page.from = since
         while case let runs = try await store.runs(page), let last = runs.last {
-            keys += runs.map { ($0.key, $0.cause) }
+            work += runs.map { (key: $0.key, cause: $0.cause) }
             marked += runs.filter(\.values.isMarkedOutcome).map(\.key.scheduledTime)
             page.before = last.id
         }
         // A manual or webhook start has a time of its own, so it uses up no scheduled time.
-        let manual = keys.filter { key, cause in cause.hasOwnTime && key.attempt == 1 }
-            .map(\.0.scheduledTime)
-        let times = Set(keys.map(\.0.scheduledTime)).subtracting(manual).union(marked)
+        let manual = work.filter { $0.cause.hasOwnTime && $0.key.attempt == 1 }
+            .map(\.key.scheduledTime)
+        let times = Set(work.map(\.key.scheduledTime)).subtracting(manual).union(marked)
         let backfilled = try await backfills.backfilledRanges(of: job)
         return (backfilled.map(\.scheduledTimes) + times.map { $0...$0 }).map {
             TimeRange(after: $0.lowerBound - .milliseconds(1), through: $0.upperBound)

@@ -45,31 +45,33 @@ package struct JobTimeline: Sendable {
         let (uid, jitterChanges) = (record.uid, job.jitterChanges)
         for period in job.periods where period.through > start {
             let use = period.rules.calendar
-            let named = use?.names.map { calendars[$0] } ?? []
-            let known = named.compactMap { $0 }
+            let names = use?.names ?? []
+            let known = names.compactMap { calendars[$0] }
             // Without calendars, or with a missing one (`versions: nil`), a period is one piece.
-            let pieces =
-                use.flatMap { use in
-                    known.count < named.count
-                        ? nil : use.spans(after: start, through: period.through, of: known)
-                } ?? [CalendarSpan(versions: use == nil ? [] : nil, through: period.through)]
+            var pieces = [CalendarSpan(versions: use == nil ? [] : nil, through: period.through)]
+            if let use, known.count == names.count {
+                pieces = use.spans(after: start, through: period.through, of: known)
+            }
             func compile(_ rule: CalendarRule?) -> Schedule? {
                 zones.schedule(period.schedule, zone: period.timeZone, of: uid, period.rules, rule)?
                     .following(jitterChanges, seed: uid.text, in: zones)
             }
             for piece in pieces {
                 // Each calendar's content during this piece, or `nil` if one is missing.
-                let states = piece.versions.map { zip(known, $0).map { $0[$1] } }
+                let contents: [DayCalendar]? = piece.versions.map { versions in
+                    zip(known, versions).map { calendar, version in calendar[version] }
+                }
                 let withoutCalendars = compile(nil)
+                var schedule = withoutCalendars
+                if let use { schedule = contents.flatMap { compile(use.rule($0)) } }
                 spans.append(
                     Span(
                         period: period,
                         after: start,
                         through: piece.through,
-                        schedule: use.map { use in states.flatMap { compile(use.rule($0)) } }
-                            ?? withoutCalendars,
+                        schedule: schedule,
                         withoutCalendars: withoutCalendars,
-                        calendars: states.map { Array(zip(use?.names ?? [], $0)) }
+                        calendars: contents.map { Array(zip(names, $0)) }
                     )
                 )
                 start = piece.through
@@ -206,7 +208,8 @@ package struct JobTimeline: Sendable {
     /// The jitter added to scheduled times around `instant`.
     func delay(at instant: Instant) -> Duration {
         let span = spans.first { $0.after < instant && instant <= $0.through }
-        return (span.map(\.withoutCalendars) ?? scheduleBeforeCreation)?.delay(at: instant) ?? .zero
+        let schedule = if let span { span.withoutCalendars } else { scheduleBeforeCreation }
+        return schedule?.delay(at: instant) ?? .zero
     }
 
     /// The span that contains `instant`, or the first span if `instant` predates the job.

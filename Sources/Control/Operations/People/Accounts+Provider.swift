@@ -129,14 +129,13 @@ extension Accounts {
     ) async throws {
         var provided = provided
         provided.roles = provided.roles.filter { account.roles[$0.key] != nil }
-        let updated =
-            account.name == provided.unverifiedAddress ? nil : provided.applied(to: account)
-        guard updated != account else { return }
+        let isRemoved = account.name == provided.unverifiedAddress
+        guard isRemoved || provided.applied(to: account) != account else { return }
         let source = modified(source) { $0.name = account.name }
-        let action = updated == nil ? "user.delete" : "user.update"
+        let action = isRemoved ? "user.delete" : "user.update"
         try await change(.user(account.name), action, by: source) { state in
             guard let user = state.user, user.subject == provided.subject else { return }
-            state.user = updated == nil ? nil : provided.applied(to: user)
+            state.user = isRemoved ? nil : provided.applied(to: user)
         }
     }
 }

@@ -95,9 +95,8 @@ extension Accounts {
         try await change(account, "session.create", by: source) { state in
             let issuer = try admit(&state)
             let secret = LoginSecret(for: account)
-            // A user has a `subject` if the account is from the single sign-on provider.
-            let lifetime =
-                state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
+            let isSingleSignOn = state.user?.subject != nil
+            let lifetime = isSingleSignOn ? Self.providerSessionLifetime : Self.sessionLifetime
             var session = credential(secret, by: issuer, for: lifetime)
             session.address = source.address
             session.browser = String(browser.unicodeScalars.prefix(Self.browserNameLimit))

@@ -113,10 +113,10 @@ package struct Login: Sendable {
     /// Ends the sessions and personal tokens for which `isEnded` is true, and their children.
     mutating func end(where isEnded: (Credential) -> Bool = { _ in true }) {
         sessions.removeAll(where: isEnded)
-        // Keep a token only if it has no parent, or its parent, which precedes it, was kept.
+        // A parent precedes its children, so one pass removes all descendants.
         tokens = tokens.reduce(into: []) { kept, token in
-            let hasParent = token.parent.map(kept.map(\.id).contains) ?? true
-            if hasParent, !isEnded(token) { kept.append(token) }
+            if let parent = token.parent, !kept.map(\.id).contains(parent) { return }
+            if !isEnded(token) { kept.append(token) }
         }
     }
 

@@ -28,8 +28,8 @@ package struct RenameService: OperationService {
             let other = try await editor.current(key)
             // The tombstone may show that this rename is done already, and its response was lost.
             if let other, caller.app == nil,
-                try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
-                    == true
+                let tombstone = try await editor.recordOrTombstone(caller.job(name)),
+                tombstone.isLeft(byRenaming: other)
             {
                 return (other, [Problems.renames.doneAlready(name, newName)])
             }
@@ -77,14 +77,14 @@ package struct RenameService: OperationService {
         // A name decides which app a job and its logs belong to.
         guard caller.app == nil else { throw Problems.renames.byAppToken() }
         try editor.requireSupport(for: .renames)
-        let users = try await nameReferences(in: caller.tenant)
+        let references = try await nameReferences(in: caller.tenant)
         var followers: Set<String> = []
         for index in steps.indices {
             guard let old = steps[index].edit?.formerKey else { continue }
             let (record, job) = try await editor.job(old.name, tenant: old.tenant)
             try await requireNoOtherSource(of: record, than: caller)
             let new = renames[old.name]
-            steps[index].warnings += try users.warnings(renaming: old.name, job.spec, to: new)
+            steps[index].warnings += try references.warnings(renaming: old.name, job.spec, to: new)
             followers.formUnion(job.links.followers.keys)
         }
         followers.subtract(renames.newNames.keys)

@@ -90,21 +90,21 @@ extension RunService {
         guard graph.hasApproval(closedTo: caller) else { return }
         let downstream = Set(names.flatMap(graph.followersInChain))
         let steps = try await steps(in: graph, at: scheduledTime)
-        var repeated: [ObjectRecord] = []
         // A step is a job's stored state for one scheduled time. A job without one may have run and
         // been pruned, unless the chain has yet to reach it.
-        var pending: Set<String> = []
+        var notReached: Set<String> = []
         for name in graph.order {
             let upstream = graph.members[name]?.job.spec.flow.after ?? [:]
-            let hasNotBegun = steps[name].map { $0.attempt == 0 && !$0.isFinished }
-            if hasNotBegun ?? upstream.keys.contains(where: pending.contains) {
-                pending.insert(name)
+            if let step = steps[name] {
+                if step.attempt == 0, !step.isFinished { notReached.insert(name) }
+            } else if upstream.keys.contains(where: notReached.contains) {
+                notReached.insert(name)
             }
         }
+        var repeated: [ObjectRecord] = []
         // A step whose attempt is 0 has had no run, so there is nothing to repeat.
-        for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0
-        {
-            repeated.append(try await editor.record(caller.job(follower)))
+        for name in downstream.subtracting(notReached).sorted() where steps[name]?.attempt != 0 {
+            repeated.append(try await editor.record(caller.job(name)))
         }
         try await requireApprover(before: repeated, besides: downstream.union(names), caller)
     }

@@ -105,8 +105,9 @@ extension RunService {
             $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
         }
         // After a refusal and a retry, it is a different approval request.
-        let isSame = later.allSatisfy { [.open, .returned, .lost].contains($0.state) }
-        return isSame ? later.first(where: \.state.isOpen) ?? run : run
+        let isSameRequest = later.allSatisfy { [.open, .returned, .lost].contains($0.state) }
+        guard isSameRequest else { return run }
+        return later.first(where: \.state.isOpen) ?? run
     }
 
     /// All jobs that `after` connects to `name`; throws unless the caller may access each of them.

@@ -127,8 +127,9 @@ package struct HookDelivery: Sendable {
         var refusal = RefusedHookDelivery(reason)
         refusal.binaryBody = text == nil ? body : []
         refusal.headers = headers.filter { name, _ in
-            name != hook.signatureHeader(among: headers).lowercased()
-                && (needed.contains(name) || !Self.credentialWords.contains { name.contains($0) })
+            if name == hook.signatureHeader(among: headers).lowercased() { return false }
+            let mayBeCredential = Self.credentialWords.contains { name.contains($0) }
+            return needed.contains(name) || !mayBeCredential
         }
         let data = modified(TimerData(payload: text ?? "")) { $0.refusal = refusal }
         return setting(data, as: key, by: hook, of: spec)

@@ -78,12 +78,13 @@ package struct PayloadForms: OperationService {
     func writes(for steps: [Editor.Replacement], by caller: Caller) async throws -> [LedgerWrite] {
         let writes = steps.compactMap { edit, former -> LedgerWrite? in
             let key = Self.key(of: former?.uid ?? edit.uid)
-            let old = former?.jobSpec.flatMap { $0.timers == nil ? nil : $0 }
+            let old = former?.jobSpec
+            let hadTimers = old?.timers != nil
             guard let new = edit.job?.spec, new.timers != nil else {
-                return old == nil ? nil : .remove(key)  // A job without timers needs no entry.
+                return hadTimers ? .remove(key) : nil  // A job without timers needs no entry.
             }
             // Nobody would read the warning about a job that an application's code changes.
-            if let old, caller.role == .worker || new == old { return nil }
+            if hadTimers, caller.role == .worker || new == old { return nil }
             return .setting(key, to: Self.value(of: .exact))
         }
         guard !writes.isEmpty, try await defaultForm() == .compact else { return [] }

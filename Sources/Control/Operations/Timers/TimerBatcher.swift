@@ -104,8 +104,8 @@ final class TimerBatcher: OperationService {
 
     /// How many commits may be in flight; under a quota one, as each must know what the last added.
     private func commitLimit(of tenant: String) -> Int {
-        let known = capacities.withLock { $0[tenant] }
-        let hasNoQuota = known.map { $0.count == nil && SystemClock.monotonic < $0.until } == true
+        guard let known = capacities.withLock({ $0[tenant] }) else { return 1 }
+        let hasNoQuota = known.count == nil && SystemClock.monotonic < known.until
         return hasNoQuota ? store.concurrentTimerChanges : 1
     }
 

@@ -61,13 +61,13 @@ extension TimerService {
                 var context = TimerContext(job: job, spec: spec, now: clock.now)
                 context.payloadForm = try await timerBatcher.payloadForm(of: record)
                 let old = try await resultsOfOldRows(indices, of: rows, for: record, in: context)
-                let (changes, refusals) = Self.changes(for: indices, of: rows, old, in: context)
+                let (changes, decided) = Self.changes(for: indices, of: rows, old, in: context)
                 // This closure runs again if the job is edited, and must then send the same rows.
                 let accepted = changes.map(\.index)
                 guard sent.isNil(or: accepted) else {
                     throw Problems.timers.timerJobChanging(job)
                 }
-                (sent, results) = (accepted, refusals)
+                (sent, results) = (accepted, decided)
                 return changes.map(\.change)
             }
             for (index, response) in zip(sent ?? [], responses) {
@@ -96,13 +96,12 @@ extension TimerService {
         in context: TimerContext
     ) async throws -> [Int: OutboxRow.Result] {
         // The margin allows for the clocks of other hosts.
-        let limit = context.now - (context.spec.timers?.keep ?? .zero) + TimerSpec.shortestKeep / 2
+        let cutoff = context.now - (context.spec.timers?.keep ?? .zero) + TimerSpec.shortestKeep / 2
         var results: [Int: OutboxRow.Result] = [:]
         for index in indices where rows[index][.operation] != OutboxRow.Operation.cancel.rawValue {
             let row = rows[index]
-            // A row that was never sent, or first sent after `limit`, is not old.
-            guard let sent = row[.sent], Instant(iso8601: sent).map({ $0 <= limit }) != false
-            else { continue }
+            guard let sent = row[.sent] else { continue }
+            if let firstSent = Instant(iso8601: sent), firstSent > cutoff { continue }
             let timer = try await store.timer(TimerID(row.key, of: job.uid))
             results[index] =
                 timer?.remembers(row.requestToken) == true
@@ -115,17 +114,17 @@ extension TimerService {
     private static func changes(
         for indices: [Int],
         of rows: [OutboxRow],
-        _ decided: [Int: OutboxRow.Result],
+        _ oldResults: [Int: OutboxRow.Result],
         in context: TimerContext
-    ) -> (changes: [(index: Int, change: TimerChange)], refusals: [Int: OutboxRow.Result]) {
+    ) -> (changes: [(index: Int, change: TimerChange)], decided: [Int: OutboxRow.Result]) {
         var changes: [(index: Int, change: TimerChange)] = []
-        var refusals: [Int: OutboxRow.Result] = [:]
+        var decided: [Int: OutboxRow.Result] = [:]
         var room: [TimerKey: Int] = [:]  // How many more rows each key may have; 0 after a refusal.
         for index in indices {
             let key = rows[index].key
             guard room[key] != 0 else { continue }
-            if let result = decided[index] {
-                refusals[index] = result
+            if let result = oldResults[index] {
+                decided[index] = result
                 if case .refused = result { room[key] = 0 }
                 continue
             }
@@ -133,11 +132,11 @@ extension TimerService {
                 changes.append((index, try rows[index].change(in: context)))
                 room[key, default: rowsPerKey] -= 1
             } catch {
-                refusals[index] = OutboxRow.Result(error.problem)
+                decided[index] = OutboxRow.Result(error.problem)
                 room[key] = 0
             }
         }
-        return (changes, refusals)
+        return (changes, decided)
     }
 }
 

@@ -38,12 +38,10 @@ extension WindowService {
         try await ledger.values(under: LedgerKind.window.prefix).compactMap { _, stored in
             let window = MaintenanceWindow(lenient: stored)
             let failure = window.catchUpFailure
-            // Skip transient failures. Name the job that failed, or else the first pending one.
-            guard failure.map(Self.isTransient) != true,
-                let pending = window.pendingJobs,
-                let name = pending.first(where: { $0 == failure?.values["job"]?.string })
-                    ?? pending.first
-            else { return nil }
+            if let failure, Self.isTransient(failure) { return nil }
+            let pending = window.pendingJobs ?? []
+            let failedJob = pending.first { $0 == failure?.values["job"]?.string }
+            guard let name = failedJob ?? pending.first else { return nil }
             return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), failure)
         }
     }
@@ -100,34 +98,30 @@ extension WindowService {
     private func catchUp(_ window: MaintenanceWindow) async throws -> MaintenanceWindow? {
         let names =
             if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
-        let all = Set(names)
-        var behind = all
+        let behindAtStart = Set(names)
+        var behind = behindAtStart
         var rest = window
         rest.catchUpFailure = nil
         // Resume stopped chains first: in a serial chain, a backfill would overwrite their data.
-        for wantsFollowers in [true, false] {
+        for isFollowerPass in [true, false] {
             for name in names where behind.contains(name) {
                 do {
                     if let record = try await editor.current(window.caller.job(name)) {
                         let job = try Editor.decode(record)
-                        guard job.spec.isFollower == wantsFollowers else { continue }
+                        guard job.spec.isFollower == isFollowerPass else { continue }
                         let work = JobCatchUp(windows: self, window: window, stored: (record, job))
-                        if wantsFollowers {
+                        if isFollowerPass {
                             try await work.resumeInterruptedChains()
-                        } else if try await !work.backfill(behind: all) {
-                            continue
+                        } else {
+                            let isDone = try await work.backfill(behind: behindAtStart)
+                            guard isDone else { continue }
                         }
                     }
                     behind.remove(name)
                 } catch {
                     // Replace only a transient obstacle; one that needs manual action stays.
-                    if rest.catchUpFailure.map(Self.isTransient) != false {
-                        rest.catchUpFailure = Self.obstacle(
-                            error.problem.reason,
-                            of: name,
-                            in: window
-                        )
-                    }
+                    if let earlier = rest.catchUpFailure, !Self.isTransient(earlier) { continue }
+                    rest.catchUpFailure = Self.obstacle(error.problem.reason, of: name, in: window)
                 }
             }
         }

@@ -177,9 +177,9 @@ package struct WindowService: OperationService {
         try editor.requireSupport(for: selector, of: window.id)
         let jobs = try await editor.candidates(for: [selector], in: window.tenant)
         let names = Set(jobs.filter(selector.matches).map(\.name))
-        let idle = selector.idleTerms(among: jobs).first?.description
-        // Refuse a term that matches no job, and terms that together match none.
-        if let text = idle ?? (names.isEmpty ? window.plan.jobs.joined(separator: " ") : nil) {
+        let unmatchedTerm = selector.idleTerms(among: jobs).first?.description
+        if unmatchedTerm != nil || names.isEmpty {
+            let text = unmatchedTerm ?? window.plan.jobs.joined(separator: " ")
             throw Problems.windows.nameUnmatched(text.truncated(to: 200).sanitized)
         }
         if !selector.isByName { window.selectedJobs = names }
