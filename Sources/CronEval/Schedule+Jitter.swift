@@ -64,20 +64,20 @@ extension Schedule {
         var periods: [DelayPeriod] = []
         var start = DelayPeriod.earliest
         var earlier: [(delay: Duration, through: Instant)] = []
-        // Appends periods from `start` through `end`, and advances `start`; none if `end <= start`.
+        func appendPeriod(through end: Instant, _ delay: Duration, filter: Schedule?) {
+            guard end > start else { return }
+            periods.append(DelayPeriod(after: start, through: end, delay: delay, filter: filter))
+            start = end
+        }
         func add(through end: Instant, _ delay: Duration, filter: Schedule? = nil) {
             // Delays that differ by whole seconds could give two scheduled times one fire time. So
             // until an earlier, longer delay has no fire times left, this one gets `extra` added.
             let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
             let collisionsEnd = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997  // 1 to 997 ms
-            let whileColliding = (min(collisionsEnd, end), delay + .milliseconds(extra))
-            for (end, delay) in [whileColliding, (end, delay)] where end > start {
-                periods.append(
-                    DelayPeriod(after: start, through: end, delay: delay, filter: filter)
-                )
-                start = end
-            }
+            let distinctDelay: Duration = delay + .milliseconds(extra)
+            appendPeriod(through: min(collisionsEnd, end), distinctDelay, filter: filter)
+            appendPeriod(through: end, delay, filter: filter)
         }
         for change in changes {
             let era = change.former

@@ -52,8 +52,8 @@ package struct JobWaits: Sendable {
         let general = diagnosis(of: work)
         // A group that has only just got its turn does not explain a longer wait. Groups are the
         // cause only if the first turn is later than both `since` and two seconds ago.
-        guard timers.hasGroups,
-            (timers.nextClaimTime ?? .endOfTime) > max(since, now - .seconds(2)),
+        let firstTurn = timers.nextClaimTime ?? .endOfTime
+        guard timers.hasGroups, firstTurn > max(since, now - .seconds(2)),
             !general.lacksNode, general.obstacle != .refused(.paused)
         else { return general }
         return Diagnosis(work: work, obstacle: .earlierInGroup, since: since, isExpected: true)
@@ -62,8 +62,9 @@ package struct JobWaits: Sendable {
     /// The first obstacle in the order: pause, time, hold, overlap, placement, store, nodes.
     private func obstacle(to work: Diagnosis.Work) -> Diagnosis.Obstacle {
         let start = work.start
+        let waitsInPause = start?.cause.waitsInPause ?? true
         // The store enforces only a pause without an end, and the nodes enforce the others.
-        if job.isPaused(at: now), start?.cause.waitsInPause != false { return .refused(.paused) }
+        if job.isPaused(at: now), waitsInPause { return .refused(.paused) }
         let first = store.starts.first { $0.pendingStart.queue == start?.queue }
         let isFirst = first?.pendingStart.id == start?.id
         if let start {

@@ -63,16 +63,16 @@ package struct NodeFacts: Sendable {
     /// Who holds the slots of `node`, as far as `tenant` may know.
     func slots(of node: NodeName, for tenant: String, isTimer: Bool) -> SlotUse {
         let load = byName[node]?.load ?? MemberLoad()
-        // If a timer waits although slots are free, only the share for timers is described.
-        let isShare = isTimer && load.running < load.slots
+        let hasFreeSlot = load.running < load.slots
+        let describesTimerShare = isTimer && hasFreeSlot
         let forTimers = FairShare.forTimers(of: Int(load.slots))
-        let runs = (holders[node] ?? []).filter { $0.isTimer || !isShare }
+        let runs = (holders[node] ?? []).filter { $0.isTimer || !describesTimerShare }
+        let isTimerShareFull = isTimer && min(runs.count, Int(load.running)) >= forTimers
         return SlotUse(
             node: node,
             slots: Int(load.slots),
-            timerShare: isShare ? forTimers : nil,
-            hasReserve: load.running < load.slots
-                && !(isTimer && min(runs.count, Int(load.running)) >= forTimers),
+            timerShare: describesTimerShare ? forTimers : nil,
+            hasReserve: hasFreeSlot && !isTimerShareFull,
             holders: summary(of: runs, for: tenant)
         )
     }
@@ -88,9 +88,10 @@ package struct NodeFacts: Sendable {
         let named = largest.prefix(namesJobs ? Self.namedHolders : 0)
         let rest = largest.dropFirst(named.count).map(\.value.count).reduce(0, +)
         let foreign = runs.count { $0.job.tenant != tenant }
-        let others = [(rest, false), (foreign, true)].filter { $0.0 > 0 }  // `true`: other tenants.
+        let others = [(isForeign: false, runs: rest), (isForeign: true, runs: foreign)]
+            .filter { $0.runs > 0 }
         return named.map { Reasons.waits.slotsOfJob($0.key, $0.value.count) }
-            + others.map { Reasons.waits.slotsOfOthers($1, $0) }
+            + others.map { Reasons.waits.slotsOfOthers($0.isForeign, $0.runs) }
     }
 
     /// The problem that `node` has reported of its work with the store or its disk, if any.

@@ -72,12 +72,7 @@ struct SkipExplanation {
         }
         let policy = facts.job.spec.overlap
         let pooled = poolWait(facts)
-        let otherRun =
-            pooled ?? facts.overlappingRun.map {
-                Reasons.skips.earlierRunActive($0.id, $0.key.scheduledTime, $0.node)
-            }
-            ?? (facts.job.spec.flow.isSerial
-                ? Reasons.skips.chainBusy() : Reasons.skips.otherRunActive())
+        let otherRun = pooled ?? activeRun(facts)
         let reason: Reason
         var remedy: VerdictView.Remedy
         switch policy {
@@ -98,6 +93,14 @@ struct SkipExplanation {
         }
         if pooled != nil { remedy = .init(.look, "rota pool list", Reasons.remedies.seePools()) }
         return (reason, "overlap=\(policy.text)", remedy)
+    }
+
+    private static func activeRun(_ facts: WhyFacts) -> Reason {
+        if let run = facts.overlappingRun {
+            return Reasons.skips.earlierRunActive(run.id, run.key.scheduledTime, run.node)
+        }
+        if facts.job.spec.flow.isSerial { return Reasons.skips.chainBusy() }
+        return Reasons.skips.otherRunActive()
     }
 
     /// The explanation if the overlapping run had not begun because it was waiting for a pool slot.

@@ -120,9 +120,8 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainObstacle(_ obstacle: ChainState.Obstacle, _ facts: WhyFacts) {
         add(.chain, obstacle.reason)
         chainObstacle = obstacle
-        guard facts.runs.isEmpty, obstacle.job != facts.name || facts.chainRoot != nil else {
-            return
-        }
+        let isOwnObstacleAsFirstJob = obstacle.job == facts.name && facts.chainRoot == nil
+        guard facts.runs.isEmpty, !isOwnObstacleAsFirstJob else { return }
         // Neither another overlap policy nor a look at the first job would remove the obstacle,
         // and a backfill would wait behind it.
         if verdict == .skipped, facts.skip == nil || facts.skip?.reason == .overlap {
@@ -188,10 +187,10 @@ package struct WhyReport: Equatable, Sendable {
         guard !counts.isEmpty else { return add(.timers, Reasons.why.noTimers()) }
         let failures = facts.timerFailures
         // If all timers have failed for one reason, the line for that reason has their number.
-        let isUniform =
-            counts.count == 1 && Array(failures.failed.values) == [timers.counts[.failed]]
-        if !isUniform { add(.timers, Reasons.why.timersCounted(counts)) }
-        explainFailures(failures, of: facts.name, under: isUniform ? .timers : .more)
+        let haveOneReason = Array(failures.failed.values) == [timers.counts[.failed]]
+        let allFailedAlike = counts.count == 1 && haveOneReason
+        if !allFailedAlike { add(.timers, Reasons.why.timersCounted(counts)) }
+        explainFailures(failures, of: facts.name, under: allFailedAlike ? .timers : .more)
         if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
             let wait = facts.waits?.diagnosis(of: timers)
@@ -218,9 +217,8 @@ package struct WhyReport: Equatable, Sendable {
         for (label, count) in retrying.prefix(shown) {
             add(.more, Reasons.why.timersRetriedFor(count, label))
         }
-        let others = (failed.dropFirst(shown) + retrying.dropFirst(shown)).reduce(0) {
-            $0 + $1.value
-        }
+        let unlisted = failed.dropFirst(shown) + retrying.dropFirst(shown)
+        let others = unlisted.reduce(0) { $0 + $1.value }
         if others > 0 { add(.more, Reasons.why.timersWithOtherReasons(others)) }
         if failures.isPartial { add(.more, Reasons.why.timersPartlyCounted()) }
         guard let label = failed.first?.key else { return }  // `=` asks for an exact match.

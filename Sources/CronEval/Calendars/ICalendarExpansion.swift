@@ -169,11 +169,11 @@ struct ICalendarExpansion {
             }
             let isOutlookDate = date.isLocalMidnight && entry.isMarkedAllDay
             if !date.hasTime || isDeclaredAsDate || isOutlookDate { return max(day - start, 1) }
-            // The end day is exclusive only at midnight, as it is for a plain date.
             let text = "DTEND value \(value.quoted) has a time, but DTSTART does not"
             let use = date.isMidnight ? "only its date is used" : "its date is used as the last day"
             notes.add(.ignoredTime, line: end.line, "\(text): \(use)")
-            return max(day - start, 1) + (date.isMidnight || day == start ? 0 : 1)
+            // The end day is exclusive only at midnight, as it is for a plain date.
+            return date.isMidnight ? max(day - start, 1) : day - start + 1
         }
         guard let duration = entry[.duration] else { return 1 }
         let value = try duration.plainValue()

@@ -26,9 +26,9 @@ struct ICalendarLines {
         var content: [UInt8] = []
         var begin = position
         repeat {
-            let end = bytes[begin...].firstIndex(of: 0x0A) ?? bytes.count
+            let end = bytes[begin...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
             var last = end
-            while last > begin, bytes[last - 1] == 0x0D { last -= 1 }
+            while last > begin, bytes[last - 1] == UInt8(ascii: "\r") { last -= 1 }
             guard content.count + last - begin <= ICalendar.Limits.lineBytes else {
                 throw .lineTooLong(line: first)
             }
@@ -69,7 +69,7 @@ struct ICalendarProperty {
 
     /// The raw value that follows the parameters.
     func value() throws(ICalendarError) -> [UInt8] {
-        try Array(rest[(valueStart() + 1)...])
+        try Array(rest[(colonIndex() + 1)...])
     }
 
     /// The trimmed value of a non-text property.
@@ -77,14 +77,14 @@ struct ICalendarProperty {
     /// Unquoted time zone names that contain colons are common, so everything up to the last colon
     /// is skipped. Dates and rules never contain one.
     func plainValue() throws(ICalendarError) -> [UInt8] {
-        let value = rest[(try valueStart() + 1)...]
+        let value = rest[(try colonIndex() + 1)...]
         let start = value.lastIndex(of: UInt8(ascii: ":")).map { $0 + 1 } ?? value.startIndex
         return value[start...].trimmed
     }
 
     /// The value of the parameter `name`, in capitals and without quotes, or `nil`.
     func parameter(_ name: String) throws(ICalendarError) -> String? {
-        var rest = rest[..<(try valueStart())]
+        var rest = rest[..<(try colonIndex())]
         while !rest.isEmpty {
             rest = rest.dropFirst()
             let part = rest.prefix(Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ";")))
@@ -97,7 +97,7 @@ struct ICalendarProperty {
     }
 
     /// The index of the colon before the value, which is the first one outside quotes.
-    private func valueStart() throws(ICalendarError) -> Int {
+    private func colonIndex() throws(ICalendarError) -> Int {
         let length = Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ":"))
         guard length < rest.count else {
             let problem = "\(name) lacks a colon and value, or has an unclosed quote"
@@ -136,7 +136,7 @@ extension ICalendarProperty {
         var texts: [[UInt8]] = []
         var text: [UInt8] = []
         var isEscaped = false
-        for byte in rest[(try valueStart() + 1)...] {
+        for byte in rest[(try colonIndex() + 1)...] {
             if isEscaped {
                 isEscaped = false
                 text.append(byte | 0x20 == UInt8(ascii: "n") ? 0x0A : byte)  // `\n` or `\N`.

@@ -73,8 +73,8 @@ struct ICalendarReader {
             case "END" where hasCalendar: try end(property)
             case _ where open.isEmpty: try ignore(line)
             case _ where isDirectlyInCalendar: try readCalendarProperty(property)
-            // Depth 2 is directly inside an event; deeper properties, as of an alarm, are ignored.
-            default: if open.count == 2, entry != nil { try readEventProperty(property) }
+            case _ where isDirectlyInEvent: try readEventProperty(property)
+            default: break  // The properties of other components, such as alarms, are ignored.
             }
         }
         if let (name, line) = open.last { throw .unclosed(name, line: line) }
@@ -91,6 +91,7 @@ struct ICalendarReader {
     // MARK: - Components
 
     private var isDirectlyInCalendar: Bool { open.count == 1 && open[0].name == Self.calendar }
+    private var isDirectlyInEvent: Bool { open.count == 2 && entry != nil }
 
     /// Opens a component; an unknown one gets a note unless it is nested in another ignored one.
     private mutating func begin(_ name: String, in line: Line) throws(ICalendarError) {
@@ -104,7 +105,7 @@ struct ICalendarReader {
             }
             entry = ICalendarEntry(line: line.number)
             hasSummary = false
-        } else if open.count <= (entry == nil ? 1 : 2), !Self.silent.contains(name) {
+        } else if open.count <= 1 || isDirectlyInEvent, !Self.silent.contains(name) {
             notes.add(
                 .ignoredComponent,
                 line: line.number,

@@ -137,9 +137,9 @@ struct ICalendarScan {
             isDone = true
             return
         }
-        let count = ICalendarExpansion.count(from: day, length: length)
-        try budget.spend(days: count)
-        if count > 0 { found.append(day) }  // `count` is its number of days within 1970 to 2199.
+        let daysInBounds = ICalendarExpansion.count(from: day, length: length)
+        try budget.spend(days: daysInBounds)
+        if daysInBounds > 0 { found.append(day) }
         if let left = remaining {
             remaining = left - 1
             isDone = left == 1

@@ -8,7 +8,6 @@ struct FieldReader {
     let seed: String?
     private(set) var position: Int
     private let end: Int
-    /// The item being read.
     private(set) var item: Range<Int>
     private var selection = FieldSelection()
 
@@ -198,7 +197,8 @@ struct FieldReader {
         let modulus = UInt64(step ?? bounds.count)
         selection.moduli.append(modulus)
         let low = bounds.lowerBound + Int(hash % modulus)
-        select(from: low, through: step == nil ? low : bounds.upperBound, by: step ?? 1)
+        guard let step else { return select(from: low, through: low) }
+        select(from: low, through: bounds.upperBound, by: step)
     }
 
     /// Parses the `n-n)` that follows `H(`.

@@ -27,8 +27,9 @@ struct DatePattern: Equatable, Sendable {
     /// Without a year field, 2000 to 2040 suffice: every date falls on every weekday in them.
     var isEmpty: Bool {
         let years = years
-        var year = years == .all ? 1999 : 1969  // The search begins in the year after this.
-        while let next = years.first(after: year), years != .all || next <= 2040 {
+        let searched: ClosedRange<Int> = years == .all ? 2000...2040 : 1970...Int.max
+        var year = searched.lowerBound - 1
+        while let next = years.first(after: year), next <= searched.upperBound {
             for month in 1...12 where mask(of: CivilMonth(year: next, month: month)) != 0 {
                 return false
             }

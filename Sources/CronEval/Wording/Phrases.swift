@@ -111,13 +111,14 @@ struct Phrases: Sendable {
         return last.filled(parts.dropLast().joined(separator: separator), end)
     }
 
+    private var unitsBelowDay: [(unit: Unit, milliseconds: Int64)] {
+        [(hour, 3_600_000), (minute, 60_000), (second, 1_000), (millisecond, 1)]
+    }
+
     /// A length of time in its units, `1 hour 30 minutes`.
     func duration(milliseconds: Int64) -> String {
         if milliseconds == 86_400_000 { return elapsedDay }
-        let units: [(unit: Unit, milliseconds: Int64)] = [
-            (day, 86_400_000), (hour, 3_600_000), (minute, 60_000), (second, 1_000),
-            (millisecond, 1),
-        ]
+        let units = [(unit: day, milliseconds: Int64(86_400_000))] + unitsBelowDay
         var rest = milliseconds
         var parts: [String] = []
         for (unit, milliseconds) in units where rest >= milliseconds {
@@ -129,10 +130,8 @@ struct Phrases: Sendable {
 
     /// `every hour`, `every 90 seconds`.
     func every(milliseconds: Int64) -> String {
-        let single = [
-            (hour, 3_600_000), (minute, 60_000), (second, 1_000), (millisecond, Int64(1)),
-        ].first { $0.1 == milliseconds }
-        return every.filled(single?.0.one ?? duration(milliseconds: milliseconds))
+        let single = unitsBelowDay.first { $0.milliseconds == milliseconds }
+        return every.filled(single?.unit.one ?? duration(milliseconds: milliseconds))
     }
 }
 

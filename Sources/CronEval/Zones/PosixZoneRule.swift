@@ -27,8 +27,8 @@ struct PosixZoneRule: Sendable {
             case .ordinal(let days):
                 return january + Int64(days)
             case .julian(let number):
-                let isPastFebruary = CivilMonth(year: year, month: 2).length == 29 && number > 59
-                return january + Int64(number - 1 + (isPastFebruary ? 1 : 0))
+                let isAfterLeapDay = CivilMonth(year: year, month: 2).length == 29 && number > 59
+                return january + Int64(number - 1 + (isAfterLeapDay ? 1 : 0))
             case .weekday(let month, let week, let weekday):
                 let month = CivilMonth(year: year, month: month)
                 var day = (weekday - month.firstWeekday + 7) % 7 + 7 * (week - 1)
@@ -68,17 +68,17 @@ struct PosixZoneRule: Sendable {
     /// The changes after the UTC second `time`, from 1970 at the earliest, to the end of 2200.
     func changes(after time: Int64) -> [(time: Int64, offset: Int64)] {
         // Without daylight saving time, the offset never changes again.
-        guard let transitions else { return [] }
+        guard let (toSummer, toStandard) = transitions else { return [] }
         var changes: [(time: Int64, offset: Int64)] = []
         for year in 1970...2200 {
-            let summer = (transitions.toSummer.wall(in: year) - standardOffset, summerOffset)
-            let winter = (transitions.toStandard.wall(in: year) - summerOffset, standardOffset)
-            let ordered = summer.0 < winter.0 ? [summer, winter] : [winter, summer]
-            for change in ordered where change.0 > time {
-                if let last = changes.last, change.0 <= last.time {
+            let summer = (time: toSummer.wall(in: year) - standardOffset, offset: summerOffset)
+            let winter = (time: toStandard.wall(in: year) - summerOffset, offset: standardOffset)
+            let ordered = summer.time < winter.time ? [summer, winter] : [winter, summer]
+            for change in ordered where change.time > time {
+                if let last = changes.last, change.time <= last.time {
                     // Year-round summer time ends and restarts in the same second; drop the end.
                     changes.removeLast()
-                    guard change.0 > (changes.last?.time ?? time) else { continue }
+                    guard change.time > (changes.last?.time ?? time) else { continue }
                 }
                 changes.append(change)
             }

@@ -68,7 +68,7 @@ struct XcronTimers {
         // Try another id if its job calls a different URL, or if the timer is not created.
         for attempt in 0..<Self.maxAttempts {
             let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
-            guard try await ensureCreated(ofJob: id.job, for: task) else { continue }
+            guard try await ensureJob(named: id.job, for: task) else { continue }
             let item = TimerItem(.set, id.text, request)
             let responses = try await operations.timers.changeTimers(of: id.job, [item], as: caller)
             switch responses[0].result {
@@ -123,7 +123,7 @@ struct XcronTimers {
     }
 
     /// Creates the job `name` if it is missing, and returns whether it calls the URL of `task`.
-    private func ensureCreated(ofJob name: String, for task: XcronTask) async throws -> Bool {
+    private func ensureJob(named name: String, for task: XcronTask) async throws -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do {
             _ = try await operations.foreignJobs.putForeignJob(

@@ -176,7 +176,7 @@ struct ParsedCommand {
         of wrapper: String
     ) -> ArraySlice<String> {
         var rest = words
-        var paths = wrapper == "flock" ? 1 : 0  // The lock file precedes the command.
+        var expectsLockFile = wrapper == "flock"
         let optionsWithValue: Set =
             switch wrapper {
             case "sudo", "su", "runuser": ["-u", "-g", "-s"]
@@ -190,8 +190,8 @@ struct ParsedCommand {
                 rest = rest.dropFirst()
                 if word == "-c", wrapper == "su" || wrapper == "flock" { return rest }
                 if optionsWithValue.contains(word) { rest = rest.dropFirst() }
-            } else if paths > 0 {
-                paths -= 1
+            } else if expectsLockFile {
+                expectsLockFile = false
                 rest = rest.dropFirst()
             } else if word.first?.isNumber == true || (wrapper == "su" && !word.contains("/")) {
                 rest = rest.dropFirst()

@@ -91,7 +91,6 @@ package struct CrontabEntry: Equatable, Sendable {
 /// Lookups on the local machine that help to distinguish a user name from a command.
 package struct CrontabHost: Sendable {
     package let isUser: @Sendable (String) -> Bool
-    /// Whether a file is at this path.
     package let isFile: @Sendable (String) -> Bool
 
     package static let unknown = Self(isUser: { _ in false }, isFile: { _ in false })

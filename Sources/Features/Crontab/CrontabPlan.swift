@@ -236,11 +236,10 @@ private struct CrontabSpecWriter {
         return ["its output goes to \(target), and not to the run's log\(offer)"]
     }
 
-    /// The line's redirection, if it is removable and the line does not mail its errors.
     private func removableRedirection(of entry: CrontabEntry) -> OutputRedirection? {
-        OutputRedirection(in: entry.command).flatMap {
-            $0.isRemovable && ($0.includesErrors || entry.settings.mailboxes.isEmpty) ? $0 : nil
-        }
+        guard let found = OutputRedirection(in: entry.command) else { return nil }
+        let mailsErrors = !found.includesErrors && !entry.settings.mailboxes.isEmpty
+        return found.isRemovable && !mailsErrors ? found : nil
     }
 
     /// The crontab's variables, and what cron sets besides.

@@ -120,10 +120,9 @@ struct CrontabFields {
     private var isRandom = false
 
     init(_ words: [Substring]) {
-        let texts = zip(words, Self.fields).enumerated().map { index, pair in
-            pair.0.split(separator: ",", omittingEmptySubsequences: false).map { element in
-                translate(element, pair.1, at: index)
-            }.joined(separator: ",")
+        let texts = zip(words, Self.fields.indices).map { word, index -> String in
+            let elements = word.split(separator: ",", omittingEmptySubsequences: false)
+            return elements.map { translate($0, inField: index) }.joined(separator: ",")
         }
         text = texts.joined(separator: " ")
         if isRandom {
@@ -135,7 +134,8 @@ struct CrontabFields {
         warnOfBackwardRanges(words)
     }
 
-    private mutating func translate(_ element: Substring, _ field: Field, at index: Int) -> String {
+    private mutating func translate(_ element: Substring, inField index: Int) -> String {
+        let field = Self.fields[index]
         let steps = element.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         let ends = steps[0].split(separator: "~", omittingEmptySubsequences: false)
         if ends.count == 2 {
@@ -173,18 +173,17 @@ struct CrontabFields {
     /// one matching day field is enough if neither begins with a star.
     private mutating func warnOfBackwardRanges(_ words: [Substring]) {
         guard !backward.isEmpty else { return }
-        let empty = Set(
-            backward.keys.filter { index in
-                backward[index]?.count == words[index].split(separator: ",").count
-            }
-        )
+        let onlyBackward = backward.filter { index, ranges in
+            ranges.count == words[index].split(separator: ",").count
+        }
+        let empty = Set(onlyBackward.keys)
         let dayFields = [2, 4]  // The day of the month and the weekday.
         let isEitherDay = dayFields.allSatisfy { words[$0].first != "*" }
         let hasDays =
             isEitherDay ? !empty.isSuperset(of: dayFields) : empty.isDisjoint(with: dayFields)
         let list = backward.sorted { $0.key < $1.key }.flatMap(\.value).joined(separator: ", ")
-        // The line never ran if its minute, hour or month field was empty, or no day matched.
-        if !empty.isSubset(of: dayFields) || !hasDays {
+        let lacksMinuteHourOrMonth = !empty.isSubset(of: dayFields)
+        if lacksMinuteHourOrMonth || !hasDays {
             notes.append(
                 """
                 cron never ran this line, because it treats a backward range (\(list)) as empty. \

@@ -119,9 +119,8 @@ package struct CrontabSettings: Equatable, Sendable {
         let named = Set(value.split { $0 == "," || $0 == " " }.map(String.init))
         mailboxes = Array(named.filter(\.isMailbox).sorted().prefix(50))
         if named.isEmpty { return "" }
-        return "; their output is mailed"
-            + (mailboxes.count < named.count
-                ? " to \(mailboxes.count) of \(named.count) addresses" : "")
+        guard mailboxes.count < named.count else { return "; their output is mailed" }
+        return "; their output is mailed to \(mailboxes.count) of \(named.count) addresses"
     }
 
     /// Sets the owner from `MAILTO`, keeping only as many addresses as fit in that field.

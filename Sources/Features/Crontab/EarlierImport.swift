@@ -37,9 +37,8 @@ package struct EarlierImport {
             guard let command = Self.identity(of: listing) else { return nil }
             let labels = (listing[.spec]?[Self.labelsField]?.array ?? []).compactMap(\.string)
             let isLabelled = labels.contains(options.label)
-            // Skip jobs that were imported from another crontab.
-            let isOther = labels.contains { $0.hasPrefix("crontab") }
-            guard isLabelled || !isOther else { return nil }
+            let isOfAnotherCrontab = !isLabelled && labels.contains { $0.hasPrefix("crontab") }
+            guard !isOfAnotherCrontab else { return nil }
             let schedule = listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
             return Job(
                 name: listing[.name]?.string ?? "",
@@ -110,8 +109,10 @@ package struct EarlierImport {
     /// releases generated for a line with a user.
     private static func identities(of line: CrontabPlan.Job) -> [CommandNaming.Line] {
         let entry = line.entry
-        var commands =
-            [entry.command] + (OutputRedirection(in: entry.command).map { [$0.command] } ?? [])
+        var commands = [entry.command]
+        if let redirection = OutputRedirection(in: entry.command) {
+            commands.append(redirection.command)
+        }
         if let user = entry.user {
             let shell = entry.settings.shell ?? "/bin/sh"
             commands.append(

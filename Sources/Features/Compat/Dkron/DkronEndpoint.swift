@@ -97,14 +97,13 @@ struct DkronRequest {
             try await operations.pauses.setDisabled(!isPaused, job: name, as: caller)
             entry = try await operations.editor.job(name, tenant: caller.tenant)
         case ("GET", _) where path.first == "executions" && path.count <= 2:
+            let wantsAll = path.count == 1  // Otherwise `path[1]` is the id of one execution.
             let all = try await member.runs(of: entry.record.uid, limit: Self.keptRuns).reversed()
-                .filter { path.count == 1 || Self.view($0).text("id") == path[1] }
+                .filter { wantsAll || Self.view($0).text("id") == path[1] }
             let runs = page(of: all, order: "DESC") { Self.view($0) }
             let limit = call.parameter("output_size_limit").flatMap { UInt32($0) } ?? .max
             let views = await executions(runs, of: title, limit: Int(limit))
-            guard path.count == 2 else {
-                return Self.list(views, of: all.count)
-            }
+            if wantsAll { return Self.list(views, of: all.count) }
             guard let only = views.first else { throw Problems.compat.noSuchExecution() }
             return .json(only)
         default: throw call.unknownCall
@@ -227,7 +226,7 @@ struct DkronRequest {
             let value = view(item)[field]
             return (value?.integer ?? value?.instant?.unixMilliseconds ?? 0, value?.scalar ?? "")
         }
-        var sorted = items.map { (key($0), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+        var sorted = items.map { (key: key($0), item: $0) }.sorted { $0.key < $1.key }.map(\.item)
         if (call.parameter("_order") ?? order) == "DESC" { sorted.reverse() }
         let start = call.parameter("_start").flatMap { UInt32($0) } ?? 0
         let end = call.parameter("_end").flatMap { UInt32($0) } ?? .max

@@ -52,10 +52,9 @@ extension XXLJobForms {
 
     func listRuns() async throws -> HTTPResponse {
         let groups = try await groups()
+        let jobID = Int(form.text("jobId")) ?? 0
         let wanted = jobs.filter { entry in
-            (Int(form.text("jobId")) ?? 0) > 0
-                ? matchesNumber("jobId", entry.id)
-                : matchesNumber("jobGroup", groups[entry.task.app])
+            jobID > 0 ? entry.id == jobID : matchesNumber("jobGroup", groups[entry.task.app])
         }
         let entries = Dictionary(wanted.map { ($0.record.uid, $0) }) { $1 }
         var filter = RunFilter.matching(tenant: caller.tenant, limit: Self.runLimit)
