@@ -97,9 +97,10 @@ package enum DkronJob {
                 draft.map(path, as: target)
             }
         }
+        let isDueAtMostOnce = draft["parent_job"] == nil && (schedule?.hasPrefix("@at ") ?? true)
         if draft["ephemeral"]?.isOn != true {
             draft.markMapped("ephemeral", to: "a permanent job")
-        } else if draft["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
+        } else if isDueAtMostOnce {
             let reason = "Rota keeps the job after it runs, but it is never due again"
             draft.ignore(["ephemeral"], reason)
         } else {

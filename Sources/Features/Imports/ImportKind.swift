@@ -134,10 +134,9 @@ package enum ImportKind: String, CaseIterable, Sendable {
             if let items = value.array { return items.flatMap(unwrapped) }
             // An object with a name or an id is a row itself, and never an envelope.
             let isNamed = (value["metadata"]?["name"] ?? value["name"] ?? value["id"]) != nil
-            let inner = isNamed ? [] : ["items", "rows", "data", "content", "event"]
-            if let list = inner.lazy.compactMap({ value[$0] }).first(where: { $0.scalar == nil }) {
-                return unwrapped(list)
-            }
+            let envelopeKeys = ["items", "rows", "data", "content", "event"]
+            let contents = envelopeKeys.compactMap { value[$0] }.first { $0.scalar == nil }
+            if !isNamed, let contents { return unwrapped(contents) }
             return value.object == nil ? [] : [value]
         }
         let bytes = Array(text.utf8)

@@ -10,14 +10,16 @@ extension KubernetesCronJob {
 
         /// `nil` if the rule fails the Job or its index.
         let action: Action?
-        /// For each of the rule's conditions, whether it matches a disruption.
-        let disruptions: [Bool]
+        let hasDisruptionCondition: Bool
+        let hasOtherCondition: Bool
 
         init(_ rule: Value) {
             action = Action(rawValue: rule.text("action").lowercased())
-            disruptions = rule.items("onPodConditions").map {
+            let isDisruption: [Bool] = rule.items("onPodConditions").map {
                 $0["type"] == "DisruptionTarget" && ($0["status"] ?? "True") == "True"
             }
+            hasDisruptionCondition = isDisruption.contains(true)
+            hasOtherCondition = isDisruption.contains(false)
         }
     }
 
@@ -71,7 +73,7 @@ extension KubernetesCronJob {
     private static func readDisruptionPolicy(_ draft: inout Translation) {
         let path = job + "podFailurePolicy"
         let rules = draft[path]?.items("rules").map(FailureRule.init) ?? []
-        let rule = rules.first { $0.disruptions.contains(true) }
+        let rule = rules.first(where: \.hasDisruptionCondition)
         let most = Limits.nodeLossRetries.upperBound
         let action: FailureRule.Action? = if let rule { rule.action } else { .count }
         let count =
@@ -81,8 +83,7 @@ extension KubernetesCronJob {
             case nil: 0
             }
         draft.set(SpecPath.nodeLoss, .string(count == 0 ? "lost" : "retry(\(count))"))
-        // Nothing is lost if the policy has one rule, whose conditions are all disruptions.
-        if rules.count == 1, let rule, !rule.disruptions.contains(false) {
+        if rules.count == 1, let rule, !rule.hasOtherCondition {
             draft.markMapped(path, to: SpecPath.nodeLoss)
         } else {
             draft.markLost([path], .outcome, "only a rule for DisruptionTarget is imported")

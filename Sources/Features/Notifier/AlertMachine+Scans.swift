@@ -55,7 +55,7 @@ extension AlertMachine {
             }
         }
         // Checks also fail for problems that gossip reports sooner, as other incident kinds.
-        let listed = Set(gossipedTopics.map(\.subject))
+        let gossipedMembers = Set(gossipedTopics.map(\.subject))
         for (name, failures) in failing where known[name]?.state != .failed {
             let isEphemeral = known[name]?.isEphemeral == true
             let hasStopped =
@@ -64,7 +64,7 @@ extension AlertMachine {
             var reasons: [Reason] = []
             for check in failures {
                 if hasStopped, !check.mattersAfterStop(isEphemeral: isEphemeral) { continue }
-                if check.mayBeGossiped, listed.contains(name) { continue }
+                if check.mayBeGossiped, gossipedMembers.contains(name) { continue }
                 // One reason per check is enough, unless its failures have separate causes.
                 let isFirstOfName = checkNames.insert(check.name).inserted
                 if isFirstOfName || check.isIndependent { reasons.append(check.reason) }
@@ -147,19 +147,18 @@ extension AlertMachine {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
         }
         // A takeover takes only seconds, even during an upgrade.
-        if run.isUnwatched,
-            (run.values.pod?.unwatchedSince ?? now).duration(to: now) >= .seconds(60)
-        {
+        let unwatchedFor = (run.values.pod?.unwatchedSince ?? now).duration(to: now)
+        if run.isUnwatched, unwatchedFor >= .seconds(60) {
             raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
         }
-        var length = Reasons.incidents.stillRunning(run.node)
+        var tooLongReason = Reasons.incidents.stillRunning(run.node)
         if case .approval = job.task {
             raise(incident(.approval, Reasons.incidents.approvalWanted(run.id)), at: now)
-            length = Reasons.incidents.stillWaiting(run.id)
+            tooLongReason = Reasons.incidents.stillWaiting(run.id)
         }
         let policies = rules.policies[run.name.tenant] ?? []
         guard policies.contains(where: { $0.kinds.contains(.tooLong) }),
-            case let tooLong = incident(.tooLong, length), rules.matches(tooLong, at: now)
+            case let tooLong = incident(.tooLong, tooLongReason), rules.matches(tooLong, at: now)
         else { return }
         raise(tooLong, at: now)
     }

@@ -5,7 +5,6 @@ package import LockLease
 internal import Operations
 internal import Vocabulary
 
-/// The result of a notifier's commit.
 package enum CommitResult: Sendable {
     case done
     /// The stored record was not the expected one; carries its actual value.

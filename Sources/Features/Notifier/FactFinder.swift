@@ -14,8 +14,7 @@ package struct FactFinder: Sendable {
     /// The jobs that were looked up; a stored `nil` means that the job is deleted or unreadable.
     private typealias KnownJobs = [UID: StoredJob?]
 
-    /// The number of jobs per store query.
-    private static let page = 500
+    private static let jobsPerStoreQuery = 500
 
     private let store: any LeaseStore
     private let replica: Replica
@@ -161,7 +160,7 @@ package struct FactFinder: Sendable {
 
     private func recentRuns(of jobs: [UID]) async throws(StoreError) -> [UID: [RunRecord]] {
         var runs: [UID: [RunRecord]] = [:]
-        for chunk in jobs.slices(ofAtMost: Self.page) {
+        for chunk in jobs.slices(ofAtMost: Self.jobsPerStoreQuery) {
             runs.merge(try await store.recentRuns(of: Array(chunk), count: 1).runs) { $1 }
         }
         return runs
@@ -185,7 +184,6 @@ extension RunKey {
 }
 
 extension RunEvent {
-    /// Whether the event may open an incident.
     var mayOpenIncident: Bool {
         switch self {
         case .claimed: false

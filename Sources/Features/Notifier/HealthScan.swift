@@ -16,8 +16,7 @@ struct HealthScan {
     private static let storeOutageFlags: MemberFlags = [.sessionLost, .resultsDelayed, .stale]
     /// The number of scans to wait after a store outage before alerting on a node.
     private static let reconnectGraceScans = 5
-    /// The most jobs that one incident's reason names.
-    private static let namedJobs = 5
+    private static let maxJobsNamedInReason = 5
 
     private let timings: Timings
     /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
@@ -124,7 +123,7 @@ struct HealthScan {
         let byTenant = Dictionary(grouping: ahead, by: \.key.tenant)
         for (tenant, jobs) in byTenant {
             let names = jobs.map(\.key.name).sorted()
-            let named = Array(names.prefix(Self.namedJobs))
+            let named = Array(names.prefix(Self.maxJobsNamedInReason))
             let more = names.count > named.count ? names.count - named.count : nil
             let until = jobs.map(\.value).max() ?? now
             let reason = Reasons.overdue.decidedAhead(named, more, until)
@@ -226,13 +225,13 @@ struct HealthScan {
         func reason(_ wait: Diagnosis) -> Reason {
             Reasons.overdue.late(wait.scheduledTime, wait.reason, job.key.name)
         }
-        var isListed = false  // Whether this call has raised `late` or `not-started`.
+        var hasRaisedLateOrNotStarted = false
         if let wait = job.lateWait, case let late = incident(.late, reason(wait), wait),
             wait.since.duration(to: now) >= Incident.lateThreshold
                 || alerts.rules.matches(late, at: now)
         {
             alerts.raise(wait: late, because: reason(wait), at: now)
-            isListed = true
+            hasRaisedLateOrNotStarted = true
         }
         // If a run of the job itself is in the way, the skip says all there is.
         if let wait = job.lateWait, !wait.isImminent, wait.obstacle != .refused(.overlap) {
@@ -243,12 +242,12 @@ struct HealthScan {
         {
             let missed = incident(.notStarted, reason(wait), wait)
             alerts.raise(modified(missed) { $0.describe(reason(wait)) }, at: now)
-            isListed = true
+            hasRaisedLateOrNotStarted = true
         }
         guard let wait = job.waits.first, !job.hasNode else { return }
         // A start that was queued before its node restarted has not lacked a node all that time.
         let unplacedFor = max(wait.since, lastHadNode[job.uid] ?? wait.since).duration(to: now)
-        guard isListed || unplacedFor >= timings.missingNode else { return }
+        guard hasRaisedLateOrNotStarted || unplacedFor >= timings.missingNode else { return }
         let why =
             job.ineligibility.map { Reasons.incidents.noNodeEligible(wait.scheduledTime, $0.text) }
             ?? Reasons.incidents.noNodeMatches(wait.scheduledTime)

@@ -37,7 +37,8 @@ struct UnitSearch {
     /// Starts a search at `path`; `text` is its content, unless it is a directory or an instance.
     init(_ text: String?, at path: String, among files: UnitFiles) {
         var steps = path.split(separator: "/")
-        let name = text != nil || path.hasSuffix(".timer") ? steps.popLast().map(String.init) : nil
+        let endsInFileName = text != nil || path.hasSuffix(".timer")
+        let name = endsInFileName ? steps.popLast().map(String.init) : nil
         if steps.last?.hasSuffix(".wants") == true, name != nil { steps.removeLast() }
         let home = steps.map { "/" + $0 }.joined()
         // `root` is what precedes a system folder in `home`, such as the path of a mounted disk.

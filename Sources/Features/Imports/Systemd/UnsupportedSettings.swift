@@ -96,14 +96,13 @@ enum UnsupportedSettings {
                     $0.key.split(separator: " ").contains { matches(key, $0) }
                 }
                 let words = draft.texts(at: path).flatMap { $0.split(separator: " ") }
-                // Whether the setting names only boot or shutdown targets, or the job's own unit.
-                let isReached = words.allSatisfy {
+                let namesOnlyReachedTargetsOrOwnUnit = words.allSatisfy {
                     reachedTargets.contains($0) || $0 == draft.job.title
                 }
                 switch rule?.value {
                 case nil: draft.markLost([path], .unknown, Translation.unknown)
                 case .ignored(let why): draft.ignore([path], why)
-                case .lost(.chain, _) where isReached:
+                case .lost(.chain, _) where namesOnlyReachedTargetsOrOwnUnit:
                     draft.ignore([path], "a node has already booted when it starts a job")
                 case _ where key.hasPrefix("Standard") && logs.contains(words.joined()):
                     draft.ignore([path], "Rota keeps the output")

@@ -15,8 +15,7 @@ struct SQLDump {
     /// The parsed rows, keyed by lowercase column name; each value is a string or null.
     private(set) var rows: [Value] = []
     private var columns: [String: [String]] = [:]
-    /// The highest row id so far in each table.
-    private var lastIDs: [String: Int32] = [:]
+    private var maxIDByTable: [String: Int32] = [:]
     private var ids: [String: Set<Int32>] = [:]
     private var valueCount = 0
 
@@ -65,7 +64,7 @@ struct SQLDump {
             case "copy":
                 for line in lines { try add(SQLTokens.cells(of: line), named: names, to: table) }
             case "update", "delete", "truncate", "drop":
-                guard lastIDs[table] != nil else { continue }  // It has no rows to change.
+                guard maxIDByTable[table] != nil else { continue }  // It has no rows to change.
                 throw Untranslatable("this SQL changes rows of \(table.prefix(80)); \(Self.advice)")
             default: continue
             }
@@ -117,13 +116,13 @@ struct SQLDump {
         }
         let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })
         // Emulate auto-increment for rows without an id.
-        let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
+        let id = Int32(row.text("id")) ?? maxIDByTable[table, default: 0] &+ 1
         guard ids[table, default: []].insert(id).inserted else {
             throw Untranslatable(
                 "\(table.prefix(80)) has the id \(id) twice; \(Self.narrowingAdvice)"
             )
         }
-        lastIDs[table] = max(id, lastIDs[table] ?? 0)
+        maxIDByTable[table] = max(id, maxIDByTable[table] ?? 0)
         rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)
     }
 

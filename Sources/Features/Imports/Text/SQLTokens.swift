@@ -67,10 +67,11 @@ struct SQLTokens {
             var rest = cell
             var bytes: [UInt8] = []
             while let byte = rest.popFirst() {
-                bytes.append(
-                    byte == UInt8(ascii: "\\")
-                        ? rest.popFirst().map { escapes[$0] ?? $0 } ?? byte : byte
-                )
+                if byte == UInt8(ascii: "\\"), let escaped = rest.popFirst() {
+                    bytes.append(escapes[escaped] ?? escaped)
+                } else {
+                    bytes.append(byte)
+                }
             }
             return String(decoding: bytes, as: UTF8.self)
         }

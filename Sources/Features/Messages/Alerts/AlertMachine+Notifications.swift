@@ -173,12 +173,12 @@ extension AlertMachine {
     package mutating func refreshes(at now: Instant) -> [Message] {
         guard rules.channels.values.contains(where: { $0.type == .alertmanager }) else { return [] }
         return open.values.sorted().flatMap { id -> [Message] in
-            guard let incident = incidents[id],
-                case let listeners = listeners(of: incident, at: .alertmanager),
-                let last = listeners.first.map({ refreshed[id] ?? $0.since }),
-                // The interval has passed, or the clock has gone backwards.
-                !(.zero..<refreshInterval).contains(last.duration(to: now))
-            else { return [] }
+            guard let incident = incidents[id] else { return [] }
+            let listeners = self.listeners(of: incident, at: .alertmanager)
+            guard let firstAlertedAt = listeners.first?.since else { return [] }
+            let sinceLastSent = (refreshed[id] ?? firstAlertedAt).duration(to: now)
+            let hasClockGoneBack = sinceLastSent < .zero
+            guard sinceLastSent >= refreshInterval || hasClockGoneBack else { return [] }
             refreshed[id] = now
             return listeners.map { message(.refresh, of: incident, for: $0, at: now) }
         }
@@ -286,8 +286,8 @@ extension AlertMachine {
     /// The kind of the most significant open incident of `job`, excluding warnings.
     private func worstIncidentKind(of job: ObjectKey) -> Incident.Kind? {
         Incident.Kind.allCases.first { kind in
-            kind.isOfJob && !kind.isWarning
-                && self[.init(kind, of: job)].map { $0.isListed && $0.healthySince == nil } == true
+            guard kind.isOfJob, let incident = self[.init(kind, of: job)] else { return false }
+            return !kind.isWarning && incident.isListed && incident.healthySince == nil
         }
     }
 

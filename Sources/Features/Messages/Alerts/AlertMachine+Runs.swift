@@ -144,7 +144,7 @@ extension AlertMachine {
     /// succeed for a scheduled time of the same schedule that started after that failure.
     package mutating func handleEnd(_ end: RunEnd) {
         let run = end.run
-        forgetFormerJob(of: run.name, now: run.key.job, at: end.time)
+        forgetFormerJob(of: run.name, current: run.key.job, at: end.time)
         endWait(of: run)
         // A run that began after the last skip for overlap has succeeded, so the job has recovered.
         if let overlap = self[run.topic(.notStarted)]?[.overlap].flatMap(Instant.init(rfc3339:)),
@@ -162,10 +162,9 @@ extension AlertMachine {
         if run.state.isSuccessful { recordLeftovers(of: end) }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
         // Count the runs in a row that were replaced; any other outcome resets the count.
-        let count =
-            isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
-        if end.consequence != .shardsPending { replaced[run.name] = count }
-        if let count, count >= Self.replacementLimit {
+        let awaitsShards = end.consequence == .shardsPending
+        if !awaitsShards { replaced[run.name] = isReplaced ? (replaced[run.name] ?? 0) + 1 : nil }
+        if !awaitsShards, let count = replaced[run.name], count >= Self.replacementLimit {
             recordFailure(end, reason: Reasons.incidents.alwaysReplaced(count).text)
         } else if end.isDrained {
             recordFailure(end, reason: Reasons.incidents.killedByDrain(run.node).text)
@@ -181,8 +180,9 @@ extension AlertMachine {
     /// Opens an incident if Rota killed a successful run's leftovers by default, or else closes it.
     package mutating func recordLeftovers(of end: RunEnd) {
         let (run, topic) = (end.run, end.run.topic(.leftovers))
+        guard let job = end.job else { return }
         // A run that ended before the incident's last occurrence changes nothing.
-        guard let job = end.job, self[topic].map({ $0.last <= end.time }) ?? true else { return }
+        if let known = self[topic], end.time < known.last { return }
         guard run.ending.hasEndedLeftovers, job.endsLeftoversByDefault else {
             // Another shard of the same time may have left processes.
             let isSameTime = self[topic]?[.instant] == run.key.scheduledTime.description
@@ -210,7 +210,7 @@ extension AlertMachine {
     }
 
     /// Closes a deleted job's failure incidents, which do not apply to a new job of the same name.
-    private mutating func forgetFormerJob(of name: ObjectKey, now uid: UID, at time: Instant) {
+    private mutating func forgetFormerJob(of name: ObjectKey, current uid: UID, at time: Instant) {
         for kind in [Incident.Kind.failed, .lost] {
             guard let incident = self[.init(kind, of: name)], !incident.job.isNil(or: uid),
                 incident.last < time

@@ -120,7 +120,7 @@ package struct AlertRenderer {
             "Affected jobs get no separate alerts; `rota status` lists them.",
             "受此影响的任务不会单独告警，可用 `rota status` 查看。"
         )
-        let unstable = settleTime.map {
+        let flappingNote = settleTime.map {
             localized(
                 """
                 This problem keeps recurring. You will be notified again once it has not occurred \
@@ -129,12 +129,11 @@ package struct AlertRenderer {
                 "反复出现；连续正常 \($0) 后再通知。"
             )
         }
+        let showsInhibitionNote = canBeAcknowledged && incident.topic.kind.inhibitsJobAlerts
         return MessageTemplate(
             TemplateParts(
                 title: "{{state}} {{subject}}: {{reason}}",
-                text: unstable
-                    ?? (canBeAcknowledged && incident.topic.kind.inhibitsJobAlerts
-                        ? inhibitionNote : nil),
+                text: flappingNote ?? (showsInhibitionNote ? inhibitionNote : nil),
                 fields: [
                     localized("Node", "节点"): "{{node}}", localized("Owner", "负责人"): "{{owner}}",
                     localized("Run", "运行"): "{{run}}", localized("Since", "开始于"): "{{since}}",

@@ -39,16 +39,15 @@ package struct Policy: Sendable {
             return false
         }
         guard topic.kind.isOfJob else { return true }
-        // Only these two kinds have a minimum duration.
-        let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
-        if let threshold, now < incident.since + threshold { return false }
+        let minimumDuration = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
+        if let minimumDuration, now < incident.since + minimumDuration { return false }
         return selector.matches(incident.candidate)
     }
 
     /// Whether to report one run's outcome; a failure only if successes are reported too.
     func wantsNotice(_ notice: Incident, at now: Instant, offset: ZoneOffset) -> Bool {
-        (kinds.contains(.succeeded) || !notice.topic.kind.needsAction) && matches(notice, at: now)
-            && !isQuiet(about: notice, at: now, offset)
+        if notice.topic.kind.needsAction, !kinds.contains(.succeeded) { return false }
+        return matches(notice, at: now) && !isQuiet(about: notice, at: now, offset)
     }
 
     /// The levels to notify of `incident` now: the first, the next, or all as a reminder.
@@ -57,9 +56,10 @@ package struct Policy: Sendable {
         if let progress = incident.progress[name] {
             let isReminder = progress.levels >= levels.count
             guard incident.closed == nil, incident.healthySince == nil, !incident.isPaused,
-                let wait = isReminder ? spec.reminder : levels[progress.levels].wait,
-                now >= progress.notifiedAt + wait || (progress.isExpedited && !isReminder)
+                let wait = isReminder ? spec.reminder : levels[progress.levels].wait
             else { return nil }
+            let skipsWait = progress.isExpedited && !isReminder
+            guard skipsWait || now >= progress.notifiedAt + wait else { return nil }
             due = isReminder ? levels.indices : progress.levels..<progress.levels + 1
         } else {
             guard needsFirstAlert(incident), !incident.mayBeRestart(at: now) else { return nil }

@@ -10,8 +10,11 @@ extension Channel {
         case trigger, acknowledge, resolve
 
         init(_ alert: Message.Alert?) {
-            let isAcknowledged = alert?.isAcknowledgement == true
-            self = alert?.isRecovery == true ? .resolve : isAcknowledged ? .acknowledge : .trigger
+            switch alert {
+            case let alert? where alert.isRecovery: self = .resolve
+            case let alert? where alert.isAcknowledgement: self = .acknowledge
+            default: self = .trigger
+            }
         }
     }
 

@@ -93,7 +93,6 @@ package struct Channel: Equatable, Sendable {
         return names.isEmpty ? [""] : names.withoutDuplicates
     }
 
-    /// The reason `recipient` is invalid for this channel, or `nil` if it is valid.
     package func validationError(ofRecipient recipient: String) -> String? {
         guard !recipient.isEmpty else {
             return type.needsRecipient

@@ -105,10 +105,10 @@ package struct ChannelQueue: Sendable {
         guard !messages.contains(where: { $0.state == .sending }),
             let due = unblocked.map({ dueTime(of: messages[$0], at: now) }).min()
         else { return nil }
-        // `turn` is when the rate allows another request, and `gap` is a second after the last.
-        let turn = starts.count >= channel.rate ? starts.first?.advanced(by: Self.rateWindow) : nil
-        let gap = Self.limitsPerSecond(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
-        return [due, pausedUntil, turn, gap].compactMap(\.self).max()
+        let isAtRateLimit = starts.count >= channel.rate
+        let windowEnd = isAtRateLimit ? starts.first?.advanced(by: Self.rateWindow) : nil
+        let gapEnd = Self.limitsPerSecond(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
+        return [due, pausedUntil, windowEnd, gapEnd].compactMap(\.self).max()
     }
 
     /// Whether the channel's requests must also be at least a second apart.
@@ -153,15 +153,16 @@ package struct ChannelQueue: Sendable {
     private func dueTime(of message: Message, at now: Instant) -> Instant {
         // Before the first attempt, `due` is just the time on the submitter's clock.
         guard message.isOfIncident || message.tries > 0 else { return now }
-        let quiet = message.isOfIncident ? lastPhoneAlerts[message.address.recipient] : nil
-        let ends = [message.due, quiet?.advanced(by: Self.phoneBatchWindow)].compactMap(\.self)
+        let lastAlert = message.isOfIncident ? lastPhoneAlerts[message.address.recipient] : nil
+        let ends = [message.due, lastAlert?.advanced(by: Self.phoneBatchWindow)].compactMap(\.self)
         return ends.filter { Self.isPending(until: $0, at: now) }.max() ?? now
     }
 
     /// The index of the next due message: new alerts, then retried ones, refreshes, and the rest.
     private func firstDue(at now: Instant) -> Int? {
         func rank(_ message: Message) -> Int {
-            !message.isOfIncident ? 3 : message.isRefresh ? 2 : min(1, message.tries)
+            guard message.isOfIncident else { return 3 }
+            return message.isRefresh ? 2 : min(1, message.tries)
         }
         return unblocked.filter { dueTime(of: messages[$0], at: now) <= now }
             .min { rank(messages[$0]) < rank(messages[$1]) }
@@ -288,12 +289,15 @@ package struct ChannelQueue: Sendable {
 
     /// Drops and returns the messages that are stale or whose channel does not exist.
     package mutating func expire(_ type: ChannelType?, at now: Instant) -> [Message] {
-        let oldest = type.map { now - $0.staleAfter }  // With `nil`, none is kept.
-        return change(where: { message in
-            message.state == .waiting && (oldest.map { message.created < $0 } ?? true)
-        }) {
-            $0.state = type == nil ? .refused : .expired
-            if type == nil { $0.response = "there is no channel \($0.address.channel)" }
+        guard let type else {
+            return change(where: { $0.state == .waiting }) {
+                $0.state = .refused
+                $0.response = "there is no channel \($0.address.channel)"
+            }
+        }
+        let oldest = now - type.staleAfter
+        return change(where: { $0.state == .waiting && $0.created < oldest }) {
+            $0.state = .expired
         }
     }
 
@@ -347,10 +351,10 @@ extension Message {
         case .later: state = isTriedOnce ? .expired : .waiting
         case .unknown:
             // A duplicate alert is better than none, but other duplicates only cost money.
-            let isLast = isTriedOnce || isSentOnce || (isPhone && !isOfIncident)
-            let isExhausted =
-                tries > Self.repeatLimit && mayBeSent && (isPhone || !isOfIncident)
-            state = isLast || isExhausted ? .unknown : .waiting
+            let allowsNoRepeat = isTriedOnce || isSentOnce || (isPhone && !isOfIncident)
+            let hasRepeatLimit = isPhone || !isOfIncident
+            let isExhausted = hasRepeatLimit && mayBeSent && tries > Self.repeatLimit
+            state = allowsNoRepeat || isExhausted ? .unknown : .waiting
             if state == .waiting { mayBeSent = true }
         }
     }

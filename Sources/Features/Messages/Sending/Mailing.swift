@@ -84,7 +84,7 @@ package struct Mailing {
             if !isPersonal || task.attachment != nil { document.table = table.prefix(1) + rows }
             let size = JSON.bytes(document.value).count
             guard size <= Self.byteLimit else { throw Self.tooLong }
-            let key = try task.key.map(fill).map { [$0] } ?? [occasion] + cells
+            let key = if let own = task.key { [try fill(own)] } else { [occasion] + cells }
             let recipients = channel.recipients(try task.recipients.map(fill))
             // The key is not stored, but counts because it is hashed for each message's id.
             let keyBytes = key.reduce(0) { $0 + $1.utf8.count }

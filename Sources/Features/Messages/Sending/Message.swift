@@ -5,7 +5,6 @@ package import Fields
 internal import Sealing
 package import Vocabulary
 
-/// A channel name and one recipient on that channel.
 package struct MessageAddress: Hashable, Sendable {
     package private(set) var channel: String
     package private(set) var recipient: String
@@ -160,8 +159,8 @@ package struct Message: Equatable, Sendable {
 
     /// Whether the message reports a problem, rather than a closing, acknowledgement or refresh.
     package var isFiringAlert: Bool {
-        isOfIncident && alert?.isRecovery == false && alert?.isAcknowledgement == false
-            && !isRefresh
+        guard isOfIncident, let alert else { return false }
+        return !alert.isRecovery && !alert.isAcknowledgement && !isRefresh
     }
 }
 
