@@ -200,14 +200,14 @@ struct ChangeRelay: Equatable, Sendable {
     /// slow down the writer.
     mutating func takeOutgoing(_ tuning: GossipTuning, at now: MonotonicInstant) -> [[Frame]] {
         var packets: [[Frame]] = []
-        var left = 0  // The bytes still free in the last packet.
+        var freeInLastPacket = 0
         for item in outgoing {
-            if item.size > left {
+            if item.size > freeInLastPacket {
                 packets.append([])
-                left = tuning.packetLimit - 1  // A packet begins with a version byte.
+                freeInLastPacket = tuning.packetLimit - 1  // A packet begins with a version byte.
             }
             packets[packets.count - 1].append(item.frame)
-            left -= item.size
+            freeInLastPacket -= item.size
         }
         let isSoon = lastSentAt.map { $0.duration(to: now) < tuning.burstThreshold } ?? false
         let isSustained = isSoon || outgoing.count > 1

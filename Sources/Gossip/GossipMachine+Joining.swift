@@ -29,12 +29,13 @@ extension GossipMachine {
         let known = Set(contacts)
         let others = addresses.filter { $0 != me.address && !known.contains($0) }
         let added = others.prefix(max(0, Self.contactLimit - contacts.count)).withoutDuplicates
-        // Only the last `reapedContacts` entries are ever displaced, so `addresses` go before them.
-        let (reaped, listed) = (contacts.suffix(reapedContacts), Set(addresses))
-        let displaceable = reaped.filter { !listed.contains($0) }
-        contacts = Array(contacts.dropLast(reapedContacts)) + reaped.filter(listed.contains)
+        // Only the reaped members at the end are ever displaced, so `addresses` go before them.
+        let reaped = contacts.suffix(reapedContactCount)
+        let given = Set(addresses)
+        let displaceable = reaped.filter { !given.contains($0) }
+        contacts = Array(contacts.dropLast(reapedContactCount)) + reaped.filter(given.contains)
         contacts += added + displaceable
-        reapedContacts = displaceable.count
+        reapedContactCount = displaceable.count
         guard !added.isEmpty, isRunning, !isLeaving else { return }
         deadlines.joins.insert(now, at: 0)
     }
@@ -72,10 +73,8 @@ extension GossipMachine {
             !isLeaving
         else { return }
         if let compared = deadlines.compared {
-            let hasChanged = deadlines.comparedDigest != rosterDigest
-            let pause =
-                hasChanged && broadcasts.isEmpty
-                ? tuning.minCompareInterval : tuning.pushPullInterval
+            let isNewAndSettled = deadlines.comparedDigest != rosterDigest && broadcasts.isEmpty
+            let pause = isNewAndSettled ? tuning.minCompareInterval : tuning.pushPullInterval
             guard compared.duration(to: now) >= pause else { return }
         }
         deadlines.compared = now
@@ -194,8 +193,9 @@ extension GossipMachine {
     ///
     /// Small clusters have fewer members dialing, so they redial sooner if that costs few packets.
     private mutating func scheduleRedial(asking count: Int = 1, at now: MonotonicInstant) {
-        let share = tuning.probeInterval * (roster.presentCount + 1)
-        let interval = min(tuning.redialInterval, max(tuning.redialPause * max(1, count), share))
+        let byClusterSize = tuning.probeInterval * (roster.presentCount + 1)
+        let byPacketCount = tuning.redialPause * max(1, count)
+        let interval = min(tuning.redialInterval, max(byPacketCount, byClusterSize))
         deadlines.redial = now + interval / 2 + jitter(below: interval)
     }
 
@@ -209,12 +209,12 @@ extension GossipMachine {
         // Keep the addresses of reaped members: one may be the only way to rejoin.
         for member in reaped where member.state == .failed {
             guard !contacts.contains(member.address) else { continue }
-            if reapedContacts >= Self.reapedContactLimit {
-                contacts.remove(at: contacts.count - reapedContacts)
-                reapedContacts -= 1
+            if reapedContactCount >= Self.reapedContactLimit {
+                contacts.remove(at: contacts.count - reapedContactCount)
+                reapedContactCount -= 1
             }
             contacts.append(member.address)
-            reapedContacts += 1
+            reapedContactCount += 1
         }
     }
 

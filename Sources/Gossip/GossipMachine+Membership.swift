@@ -70,14 +70,12 @@ extension GossipMachine {
         guard sender.name != me.name else { return }
         prober.clearSilence(of: sender.name)
         roster.recordStatus(sender)
-        let record = roster[sender.name]
-        let advertised = record?.member.address ?? address
+        let known = roster[sender.name]?.member
+        let advertised = known?.address ?? address
         recordHead(sender.position, at: advertised, now, isAnnouncement: isAnnouncement)
         // Rosters are exchanged regardless of digests if the sender is new, failed or restarted.
-        if let record, record.member.state != .failed,
-            record.member.bootEpoch >= sender.bootEpoch
-        {
-            return compareIfDifferent(sender, at: record.member.address, now)
+        if let known, known.state != .failed, known.bootEpoch >= sender.bootEpoch {
+            return compareIfDifferent(sender, at: known.address, now)
         }
         if let earliest = deadlines.unknownSenderSync, earliest > now { return }
         deadlines.unknownSenderSync = now + tuning.probeInterval

@@ -145,7 +145,7 @@ package struct GossipMachine: Sendable {
     var newcomers = NewcomerProbes()
     var budget = SuspicionBudget()
     /// The number of entries at the end of `contacts` that come from reaped members.
-    var reapedContacts = 0
+    var reapedContactCount = 0
     var deadlines = Deadlines()
     var purposes: [UInt64: Purpose] = [:]
     var lastNumber: UInt64

@@ -174,21 +174,16 @@ extension GossipMachine {
         prober.probe = nil
         // Missing nacks suggest that the fault is ours, unless any datagram arrived meanwhile.
         // Without that exception, a crash of most members would make the rest doubt themselves.
-        if silent.helpers > 0, 2 * silent.nacks < silent.helpers,
-            prober.lastReceivedAt < silent.sent
-        {
-            prober.degradeHealth(by: 1, at: now)
-        }
+        let lacksMostNacks = silent.helpers > 0 && 2 * silent.nacks < silent.helpers
+        let hasReceivedNothing = prober.lastReceivedAt < silent.sent
+        if lacksMostNacks, hasReceivedNothing { prober.degradeHealth(by: 1, at: now) }
         guard prober.healthScore < Prober.unhealthyScore else { return }
         let grace = tuning.suspendedGrace
         // A host that accepts connections has a suspended process, which gets extra time.
         if silent.isConnected, !prober.maySuspect(silent, at: now, after: grace) { return }
         // A new suspicion needs room in the budget; confirming an existing one does not.
-        if roster[silent.target]?.member.state == .alive,
-            !budget.spend(at: now, members: roster.presentCount)
-        {
-            return
-        }
+        let isNewSuspicion = roster[silent.target]?.member.state == .alive
+        if isNewSuspicion, !budget.spend(at: now, members: roster.presentCount) { return }
         guard roster.suspect(silent.target, by: me.name, at: now) else { return }
         broadcasts.add(silent.target, by: me.name, isUrgent: true)
         hasMemberChanges = true

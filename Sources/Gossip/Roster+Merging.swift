@@ -103,9 +103,9 @@ extension Roster {
 
     /// Whether `member` has been gone for longer than it is remembered.
     private func isExpired(_ member: Member, after age: Duration) -> Bool {
-        let retention = member.state == .left ? tuning.leftRetention : tuning.failedRetention
-        return !member.isPresent
-            && age >= (member.isEphemeral ? tuning.ephemeralRetention : retention)
+        guard !member.isPresent else { return false }
+        if member.isEphemeral { return age >= tuning.ephemeralRetention }
+        return age >= (member.state == .left ? tuning.leftRetention : tuning.failedRetention)
     }
 
     /// Counts each `accuser` after the first as a confirmation, which shortens the time to refute.
@@ -189,9 +189,9 @@ extension Roster {
             * max(1, RoughLogarithm.decimal(count))
         // Confirmations need at least two members besides us and the suspect.
         guard count >= 4 else { return shortest }
-        let used = [0, 0.631, 1][min(confirmations, Self.maxConfirmations)]
+        let reduction = [0, 0.631, 1][min(confirmations, Self.maxConfirmations)]
         let longest = shortest * Double(tuning.suspicionMaxFactor)
-        return longest - (longest - shortest) * used
+        return longest - (longest - shortest) * reduction
     }
 }
 

@@ -226,8 +226,9 @@ struct Roster: Equatable, Sendable {
     /// Removes the record's entry, and moves the list's last entry into its place.
     private mutating func removeFromList(of record: Record) {
         let list = record.list
-        guard let last = self[keyPath: list].popLast(), record.listIndex < self[keyPath: list].count
-        else { return }  // The record's entry was the last one, so nothing has to move.
+        guard let last = self[keyPath: list].popLast() else { return }
+        let wasLastEntry = record.listIndex >= self[keyPath: list].count
+        guard !wasLastEntry else { return }
         self[keyPath: list][record.listIndex] = last
         records[last].listIndex = record.listIndex
     }

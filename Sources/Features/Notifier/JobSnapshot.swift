@@ -115,9 +115,9 @@ extension Member {
     fileprivate var blockingIncidentKind: Incident.Kind? {
         switch state {
         case .failed, .suspect: .nodeDown
-        case .alive:
-            flags[.runnerUnresponsive] ? .runnerSilent : flags[.cannotStart] ? .checkFailed : nil
-        case .left: nil
+        case .alive where flags[.runnerUnresponsive]: .runnerSilent
+        case .alive where flags[.cannotStart]: .checkFailed
+        case .alive, .left: nil
         }
     }
 }

@@ -88,7 +88,6 @@ struct LeaderElection {
         unfitness = members.first { $0.name == me }?.unfitness ?? 0
     }
 
-    /// Records that this node is now the leader.
     mutating func recordLeadership() { holder = nodes.first { $0.name == me } }
 
     /// Whether no other node can have become the leader, because none has a session.
@@ -104,8 +103,9 @@ struct LeaderElection {
         wall: Instant
     ) -> Bool {
         let record = NotifierRecord(leadership.record)
-        let since = seen.flatMap { $0.record == leadership.record ? $0.since : nil } ?? now
-        seen = (leadership.record, since)
+        var unchangedSince = now
+        if let seen, seen.record == leadership.record { unchangedSince = seen.since }
+        seen = (leadership.record, unchangedSince)
         mayBeNotifier = record.node == me.text
         if let leader = nodes.first(where: { $0.name.text == record.node }) {
             holder = leader.canReportOutages ? leader : nil
@@ -113,19 +113,20 @@ struct LeaderElection {
         isVacant = mayBeNotifier || !leadership.liveNodes.contains(record.node)
         guard leadership.liveNodes.contains(me.text) else { return false }
         guard !mayBeNotifier else { return true }
-        let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
-        let wasLastToLeave = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
+        let hasHandedOver = resigned(record, within: Self.handOverPause, at: wall)
+        let wasLastToHandOver =
+            hasHandedOver && record.handOvers[me.text] == record.handOvers.values.max()
         // The hand-over has failed if the record still names no successor.
-        handOverFailed = wasLastToLeave && record.node.isEmpty
+        handOverFailed = wasLastToHandOver && record.node.isEmpty
         let wait: Duration =
             if !isVacant {
                 NotifierRecord.stallTimeout
-            } else if unfitness > 0 || wasLastToLeave {
+            } else if unfitness > 0 || wasLastToHandOver {
                 Self.takeoverDelay * 2
             } else {
-                hasLeft ? Self.takeoverDelay : .zero
+                hasHandedOver ? Self.takeoverDelay : .zero
             }
-        return isStandby && since.duration(to: now) >= wait
+        return isStandby && unchangedSince.duration(to: now) >= wait
     }
 
     /// Whether to hand over, because another node is fitter or the `failing` channels fail here.
@@ -135,7 +136,7 @@ struct LeaderElection {
     func shouldHandOver(_ record: NotifierRecord, failing: Set<ObjectKey>, at now: Instant) -> Bool
     {
         let pause = handOverFailed ? Self.handOverPause : Self.shortestTerm
-        guard !hasLeft(record, within: pause, at: now) else { return false }
+        guard !resigned(record, within: pause, at: now) else { return false }
         return topRanked.contains { node in
             guard node.name != me else { return false }
             if node.unfitness < unfitness { return true }
@@ -146,7 +147,8 @@ struct LeaderElection {
     }
 
     /// Whether this node handed over the leadership within the last `span`.
-    private func hasLeft(_ record: NotifierRecord, within span: Duration, at now: Instant) -> Bool {
+    private func resigned(_ record: NotifierRecord, within span: Duration, at now: Instant) -> Bool
+    {
         record.handOvers[me.text].map { $0.duration(to: now).magnitude < span } ?? false
     }
 }

@@ -186,9 +186,10 @@ package struct NotifierMachine {
 
     private mutating func updateStoreAlarm(at now: Moment) {
         // Once it has begun, an outage lasts while any of this node's store calls still fails.
-        let lasting =
-            isStoreFailing ? storeError.map { Reasons.incidents.storeRefusesWrites(me, $0) } : nil
-        let failure = health.failure(of: me) ?? lasting
+        var failure = health.failure(of: me)
+        if failure == nil, isStoreFailing, let storeError {
+            failure = Reasons.incidents.storeRefusesWrites(me, storeError)
+        }
         isStoreFailing = failure != nil
         if failure != nil { storeOutageUntil = now.wall + Self.outageAftermath }
         guard failure != nil || alarm.isActive else { return }
@@ -301,10 +302,10 @@ package struct NotifierMachine {
 
     /// Advances sending and any hand-over, and returns whether there is something to commit.
     private mutating func step(at now: Moment) -> Bool {
-        let leaves = isLeaving(at: now)
-        leaderTerm?.step(mayStart: !leaves, at: now.wall)
+        let wasLeaving = isLeaving(at: now)
+        leaderTerm?.step(mayStart: !wasLeaving, at: now.wall)
         // Hand over only if nothing is being sent, and the reason to leave outlasted the step.
-        guard leaves, isLeaving(at: now), leaderTerm?.outbox.isSending == false else {
+        guard wasLeaving, isLeaving(at: now), leaderTerm?.outbox.isSending == false else {
             return leaderTerm?.committer.pending.hasWrites == true
                 || leaderTerm?.deliveries.isEmpty == false
         }

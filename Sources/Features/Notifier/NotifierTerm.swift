@@ -85,16 +85,16 @@ struct NotifierTerm {
         outbox.apply(input.inbox)
         for alert in input.inbox.unanswered { alerts.handleUnanswered(alert, at: now) }
         committer.pending.add(each: exchange(&outbox.changes, with: []))
-        let hasAll = apply(input.batches, at: now)
+        let isCaughtUp = apply(input.batches, at: now)
         let ends = alerts.takeNotices(at: now, silences: input.silences, offset: offset)
         outbox.add(ends, alerts.rules)
         let changes = takeChanges(at: now)
         committer.move(to: checkpoint, with: changes)
         apply(scanOf: input, members, at: now)
         // An event that is still unread may be the next failure.
-        if hasAll, failedScans == 0 { alerts.settle(at: now) }
+        if isCaughtUp, failedScans == 0 { alerts.settle(at: now) }
         alerts.queueMessages(by: &outbox, silences: input.silences, at: now, offset: offset)
-        hasMore = !hasAll || !input.inbox.isEmpty || !outbox.changes.isEmpty
+        hasMore = !isCaughtUp || !input.inbox.isEmpty || !outbox.changes.isEmpty
         collectByTenant(at: now)
     }
 
@@ -153,10 +153,10 @@ struct NotifierTerm {
         if attempt.isHostFailure {
             failingChannels.insert(channel)
             committer.record.recordHostFailure(at: channel, at: now)
-        } else if attempt.outcome == .sent {
-            committer.record.clearHostFailures(at: channel)
+        } else {
+            failingChannels.remove(channel)
+            if attempt.outcome == .sent { committer.record.clearHostFailures(at: channel) }
         }
-        if !attempt.isHostFailure { failingChannels.remove(channel) }
     }
 
     /// Processes the channels' responses, and prepares the next requests.

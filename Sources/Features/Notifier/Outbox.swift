@@ -231,13 +231,13 @@ struct Outbox {
         at now: Instant
     ) -> [MessageDelivery] {
         var deliveries: [MessageDelivery] = []
-        var changed = RoundShare(limit: Self.changeShare)
+        var changeCounts = RoundShare(limit: Self.changeShare)
         var requests = RoundShare(limit: Self.requestShare)
         for key in busy { requests.add(1, for: key.tenant) }
         let keys = RoundShare.rotated(queues.keys.sorted(), first: &firstChannel)
-        for key in keys where changed.hasRoom(for: key.tenant) {
+        for key in keys where changeCounts.hasRoom(for: key.tenant) {
             let channel = rules.channels[key]
-            let former = changes.count
+            let countBefore = changes.count
             if let attempt = responses.removeValue(forKey: key) {
                 if busy.remove(key) != nil { requests.add(-1, for: key.tenant) }
                 finish(attempt, at: key, of: channel?.type, at: now)
@@ -252,7 +252,7 @@ struct Outbox {
                 recordState(self[key].sending)
                 deliveries.append(delivery)
             }
-            changed.add(changes.count - former, for: key.tenant)
+            changeCounts.add(changes.count - countBefore, for: key.tenant)
             sendRates[key.description] = self[key].sendRate
             if self[key].messages.isEmpty { queues[key] = nil }
         }
@@ -283,7 +283,6 @@ extension Message {
 }
 
 extension AlertMachine {
-    /// Updates incidents from a delivery report.
     mutating func apply(_ report: Outbox.Report, at now: Instant) {
         func topic(_ channel: ObjectKey) -> Incident.Topic {
             Incident.Topic(.channelTrouble, channel.name, in: channel.tenant)

@@ -73,21 +73,23 @@ package struct RunMessages: Sendable {
 
     /// Mails the output of the run `id`, if any, as cron would.
     package func mailOutput(of id: RunID, _ job: JobSpec, hasFailed: Bool) async {
-        var (output, sent): (String?, Set<String>) = (nil, [])
+        var output: String?
+        var sent: Set<String> = []
         // Only an outage of the store fails here, and the runner keeps the run until it is over.
         while !Task.isCancelled {
             do {
                 guard let run = try await host.store.anyRun(id) else { return }
                 if output == nil { output = await host.output(of: run, limit: 128 << 10) }
                 guard let output, !output.isEmpty else { return }
-                let shell: ShellTask? = if case .shell(let task) = job.task { task } else { nil }
-                // The subject has the shell command or, for a script or other task, the job name.
-                let command = shell?.script == nil ? shell?.arguments.last : nil
+                var commandOrJobName = run.name.name
+                if case .shell(let task) = job.task, task.script == nil {
+                    commandOrJobName = task.arguments.last ?? run.name.name
+                }
                 var document = MessageDocument(
                     title:
                         """
                         Cron <\(job.task.process?.user ?? "rota")@\(run.node)> \
-                        \((command ?? run.name.name).truncated(to: 150))\
+                        \(commandOrJobName.truncated(to: 150))\
                         \(hasFailed ? " (failed)" : "")
                         """
                 )

@@ -32,10 +32,9 @@ struct ScanReader: Sendable {
     private var revision: Revision?
     /// The overdue work from the last scan, whose jobs and runs are rechecked out of turn.
     private var obligations: [Obligation] = []
-    /// When the last audit began, and whether it is still going on.
-    ///
-    /// An audit is a round that also reads each job's last run, for failures that left no event.
-    private var audit: (began: MonotonicInstant, isCurrent: Bool)?
+    /// Whether this round is an audit, which reads each job's last run for unreported failures.
+    private var isAuditRound = false
+    private var lastAuditStart: MonotonicInstant?
 
     init(_ host: any NotifierHost, schedules: JobSchedules, facts: FactFinder) {
         self.host = host
@@ -46,7 +45,8 @@ struct ScanReader: Sendable {
     /// Restarts the round, since a new notifier has not seen the jobs before `lastJob`.
     mutating func restart() {
         lastJob = nil
-        audit = nil
+        isAuditRound = false
+        lastAuditStart = nil
         revision = nil
     }
 
@@ -79,12 +79,12 @@ struct ScanReader: Sendable {
             among: members,
             lateness: host.timings.overdueWork
         )
-        let listed = incidents.filter { $0.topic.kind == .overdue }
+        let overdue = incidents.filter { $0.topic.kind == .overdue }
         let runs =
             try await longRunningTimers(in: summary)
             + nextRuns(
                 with: obligations.compactMap(\.run)
-                    + listed.compactMap { $0[.run].map { RunID($0) } }
+                    + overdue.compactMap { $0[.run].map { RunID($0) } }
             )
         var specs: [UID: JobSpec] = [:]
         for job in Set(runs.map(\.key.job)) { specs[job] = try await host.replica.jobSpec(of: job) }
@@ -92,11 +92,11 @@ struct ScanReader: Sendable {
         let now = SystemClock.monotonic
         if lastJob == nil {
             // A new round is an audit if none has begun within `auditInterval`.
-            let isDue = audit.map { $0.began.duration(to: now) >= Self.auditInterval } ?? true
-            audit = (isDue ? now : audit?.began ?? now, isDue)
+            isAuditRound = lastAuditStart.map { $0.duration(to: now) >= Self.auditInterval } ?? true
+            if isAuditRound { lastAuditStart = now }
         }
         let urgent =
-            obligations.map(\.job) + listed.compactMap(\.topic.job)
+            obligations.map(\.job) + overdue.compactMap(\.topic.job)
             + timers.keys.shuffled().prefix(HealthScan.pageSize)
         let page = try await nextJobs()
         snapshot.isRoundOver = lastJob == nil
@@ -104,7 +104,7 @@ struct ScanReader: Sendable {
         let finder = ObligationFinder(
             host,
             following: obligations,
-            listed: Set(listed.compactMap(\.topic.job)),
+            listed: Set(overdue.compactMap(\.topic.job)),
             at: SystemClock.wall
         )
         try await markEditedJobs()
@@ -121,7 +121,7 @@ struct ScanReader: Sendable {
         for entry in snapshot.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
         obligations = try await finder.obligations(in: snapshot)
         snapshot.obligations = obligations
-        if audit?.isCurrent == true { snapshot.failures = try await lastFailures(of: page) }
+        if isAuditRound { snapshot.failures = try await lastFailures(of: page) }
         return snapshot
     }
 

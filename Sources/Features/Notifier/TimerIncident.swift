@@ -60,25 +60,25 @@ package struct TimerIncident: Equatable, Sendable {
             let since = max(due, job.pauseEnd(by: now) ?? .epoch, lastPause ?? .epoch)
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
-        // The oldest waiting timer is late only if the rate limit also ended `lateness` ago.
-        let late = timers.oldest[.waiting].flatMap {
-            lateSince(rateLimitedUntil) == nil ? nil : lateSince($0)
-        }
-        let failing = retried?.firstDueTime.flatMap(lateSince)  // Retried for too long.
+        let oldestDue = timers.oldest[.waiting]
+        let hasRateLimitLongEnded = lateSince(rateLimitedUntil) != nil
+        let overdueSince = hasRateLimitLongEnded ? oldestDue.flatMap(lateSince) : nil
+        let failingSince = retried?.firstDueTime.flatMap(lateSince)  // Retried for too long.
+        let jobName = timers.name?.name ?? "JOB"
+        let retrying = failingSince == nil ? nil : retried?.retryReason(in: jobName)
         // The job was paused automatically, because its app no longer declares it.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
-        let stranded = timers.oldest[.waiting].flatMap {
-            isDropped && $0.duration(to: now) >= lateness ? $0 : nil
-        }
+        var strandedSince: Instant?
+        if isDropped, let due = oldestDue, due.duration(to: now) >= lateness { strandedSince = due }
         let texts = Reasons.incidents
         let why = (refusal ?? failure?.ending.reason)?.truncated(to: 300)
         let failed = timers.counts[.failed].map { Reasons.overdue.timersFailed($0, why) }
         let found: [(reason: Reason?, since: Instant?)] = [
             (failed, timers.oldest[.failed]),
             (expired.map { texts.timersExpired($0) }, timers.oldest[.expired]),
-            (failing == nil ? nil : retried?.retryReason(in: timers.name?.name ?? "JOB"), failing),
-            (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
-            (late.map { Reasons.overdue.timersLate($0, wait) }, late),
+            (retrying, failingSince),
+            (strandedSince.map { Reasons.overdue.timersStranded($0) }, strandedSince),
+            (overdueSince.map { Reasons.overdue.timersLate($0, wait) }, overdueSince),
             (full.map { texts.timersFull($0, timers.total) }, nil),
         ]
         let reasons = found.compactMap(\.reason)

@@ -105,8 +105,9 @@ package struct OfferMachine: Sendable {
 
     /// Returns the refusal of `poll`, if its worker should look for a node that may run its jobs.
     package mutating func redirect(_ poll: WorkPoll, at now: MonotonicInstant) -> Problem? {
-        let hasClaimedRun = waiting.contains {
-            offers[$0].map { poll.slots.serves($0.need) } == true
+        let hasClaimedRun = waiting.contains { run in
+            guard let offer = offers[run] else { return false }
+            return poll.slots.serves(offer.need)
         }
         guard !isBusyLegacyWorker(poll), !hasClaimedRun,
             redirects.refuses(poll.worker, coverage(of: poll), at: now)
@@ -274,8 +275,8 @@ package struct OfferMachine: Sendable {
     package func refusal(of report: WorkReport) -> Problem? {
         guard report.items.isEmpty, !report.isLeaving else { return nil }
         if let refusal = refusal(ofTenant: report.worker.app.tenant) { return refusal }
-        return workers[report.worker] == nil
-            ? tableUsage.refusal(of: 1, for: report.worker.app) : nil
+        guard workers[report.worker] == nil else { return nil }
+        return tableUsage.refusal(of: 1, for: report.worker.app)
     }
 
     /// Sends the worker of an unserved tenant to the next node; a 403 or 404 would make it exit.

@@ -97,13 +97,13 @@ package struct WorkerLease: Sendable {
         granting length: Duration = maxLength,
         at now: MonotonicInstant
     ) -> Outcome {
+        guard worker.app == app, item.fence == fence else { return Outcome() }
         // After the deadline only an end is accepted, since its report may have waited unread.
-        guard worker.app == app, item.fence == fence, now < deadline || end(of: item, worker) != nil
-        else { return Outcome() }
+        guard now < deadline || end(of: item, worker) != nil else { return Outcome() }
         // `.started` asks for permission to begin; an inherited run needs a worker that has begun.
-        let becomesOwner =
-            isInherited ? item.state != .started : item.asksToStart && cancellation == nil
-        if owner == nil, becomesOwner { owner = worker }
+        let hasBegun = item.state != .started
+        let mayBegin = item.asksToStart && cancellation == nil
+        if owner == nil, isInherited ? hasBegun : mayBegin { owner = worker }
         guard owner?.name == worker.name else { return Outcome() }
         var outcome = Outcome(end: end(of: item, worker))
         outcome.output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
@@ -122,8 +122,8 @@ package struct WorkerLease: Sendable {
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
         // A run is lost if cancelling may have made it fail, or if it is inherited and was stopped.
         let isFailureInDoubt = item.state == .failed && hasSentCancellation && !item.isBeforeCancel
-        let isCancelled = isFailureInDoubt || (item.isCancelledByStop && isInherited)
-        guard isCancelled else { return Self.end(of: item, from: worker) }
+        let isLost = isFailureInDoubt || (item.isCancelledByStop && isInherited)
+        guard isLost else { return Self.end(of: item, from: worker) }
         return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
     }
 

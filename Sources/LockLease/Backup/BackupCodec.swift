@@ -74,8 +74,8 @@ package enum BackupCodec {
         _ read: (inout ByteReader) throws -> Item
     ) -> [Item]? {
         var reader = ByteReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
-        let items = ifValid { try reader.list(read) }
-        return items?.allSatisfy(isValid) == true && reader.isAtEnd ? items : nil
+        guard let items = ifValid({ try reader.list(read) }), reader.isAtEnd else { return nil }
+        return items.allSatisfy(isValid) ? items : nil
     }
 
     /// Decodes the runs and skips in `text`, or returns `nil` if any is invalid in a backup.

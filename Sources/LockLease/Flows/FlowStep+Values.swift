@@ -132,16 +132,16 @@ extension FlowStep {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }
         if name == InputName.stateResult { return (state.rawValue, nil) }
-        let unknown: ResultLoss? = isRebuilt ? .forgotten : nil
-        guard name.hasPrefix(ResultName.shardsPrefix) else { return (nil, unknown) }
-        let own = String(name.dropFirst(ResultName.shardsPrefix.count))
-        if let loss = dropped[own] { return (nil, loss) }
+        let lossIfMissing: ResultLoss? = isRebuilt ? .forgotten : nil
+        guard name.hasPrefix(ResultName.shardsPrefix) else { return (nil, lossIfMissing) }
+        let baseName = String(name.dropFirst(ResultName.shardsPrefix.count))
+        if let loss = dropped[baseName] { return (nil, loss) }
         let isUnsharded = shards.count == 0 && shards.results.isEmpty
         let values =
             isUnsharded
-            ? results[own].map { [$0] } ?? []
-            : (shards.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
-        guard !values.isEmpty else { return (nil, unknown) }
+            ? results[baseName].map { [$0] } ?? []
+            : (shards.results[baseName] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
+        guard !values.isEmpty else { return (nil, lossIfMissing) }
         let texts = values.map { "\"" + TaskTemplate.escapedForJSON($0) + "\"" }
         return ("[" + texts.joined(separator: ",") + "]", nil)
     }
@@ -169,8 +169,8 @@ extension FlowStep {
         self.init()
         guard let first = runs.first, let last = runs.last else { return }
         // An unsharded run supersedes all earlier shard runs.
-        let since = runs.lastIndex { !$0.cause.isShard } ?? 0
-        let counted = runs[since...].filter { $0.cause.isShard == last.cause.isShard }
+        let lastUnsharded = runs.lastIndex { !$0.cause.isShard } ?? 0
+        let counted = runs[lastUnsharded...].filter { $0.cause.isShard == last.cause.isShard }
         // Only the newest run of each shard counts.
         let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
         isRebuilt = true

@@ -120,12 +120,14 @@ package struct StepShards: Equatable, Sendable {
 
     /// Returns the next shard to start and marks it live, if `window` has room.
     mutating func issue() -> Int? {
-        guard !isStopped, live.count < Self.window, !toRerun.isEmpty || issued < count else {
-            return nil
+        guard !isStopped, live.count < Self.window else { return nil }
+        if let rerun = toRerun.popLast() {
+            live.append(rerun)
+        } else {
+            guard issued < count else { return nil }
+            issued += 1
+            live.append(issued)
         }
-        if toRerun.isEmpty { issued += 1 }
-        // Shards that wait to be rerun go before new ones.
-        live.append(toRerun.popLast() ?? issued)
         return live.last
     }
 }

@@ -98,7 +98,8 @@ extension StoreModel {
             return advanceFollower(job, time)
         }
         save(step, job.uid, time)
-        for uid in step.isStandalone ? [] : job.flow.followers {
+        guard !step.isStandalone else { return }
+        for uid in job.flow.followers {
             // Request these together with the job, to save a round trip.
             for key in [FlowStep.key(uid, time), StepIndex.key(uid)] { require(.ledger(key)) }
             guard let follower = self.job(uid) else { continue }
@@ -169,9 +170,8 @@ extension StoreModel {
                 var step = step(uid, time)
                 // Work in progress is only marked as outdated. An unclaimed start is cancelled
                 // instead, and after a restore a `begun` step may have no work at all.
-                if step.phase == .begun, !cancelStart(step, of: uid, time),
-                    isBusy(follower, at: time)
-                {
+                let isStillBegun = step.phase == .begun && !cancelStart(step, of: uid, time)
+                if isStillBegun, isBusy(follower, at: time) {
                     step.outdated.insert(job.name.name)
                     save(step, uid, time)
                     continue

@@ -19,22 +19,21 @@ struct ObligationFinder {
     private let former: Set<Obligation.Work>
     private let formerByJob: [UID: [Obligation]]
     /// The jobs that already have an open `overdue` incident.
-    private let listed: Set<ObjectKey>
+    private let jobsWithIncident: Set<ObjectKey>
     private let now: Instant
     /// Work that became due after this time is too recent to examine.
     private let cutoff: Instant
 
-    /// Creates a finder; `former` is the last scan's result; `listed` jobs have overdue incidents.
     init(
         _ host: any NotifierHost,
         following former: [Obligation],
-        listed: Set<ObjectKey>,
+        listed jobsWithIncident: Set<ObjectKey>,
         at now: Instant
     ) {
         self.host = host
         self.former = Set(former.map(\.work))
         formerByJob = Dictionary(grouping: former, by: \.uid)
-        self.listed = listed
+        self.jobsWithIncident = jobsWithIncident
         self.now = now
         cutoff = now - host.timings.obligationDelay
     }
@@ -50,7 +49,7 @@ struct ObligationFinder {
             .compactMap { $0.obligation(.pausedOutbox($0.uid)) }
         // Excused work is kept only if it was in the last scan too, and its job has an incident.
         let owed = (all + outboxes).filter {
-            !$0.isExcused || (former.contains($0.work) && listed.contains($0.job))
+            !$0.isExcused || (former.contains($0.work) && jobsWithIncident.contains($0.job))
         }
         return Dictionary(grouping: owed, by: \.work.kind).values.flatMap {
             tenantSample(of: $0) { ($0.job, $0.work) }
