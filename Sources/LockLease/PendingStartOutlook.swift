@@ -108,9 +108,8 @@ extension StoreModel {
             guard let job = jobs[queue.job]?.cursor else { continue }
             var ordered = pendingStarts.sorted(by: isOlder)
             if job.policy.flow != nil {
-                ordered =
-                    ordered.filter(\.cause.isFurtherAttempt)
-                    + ordered.filter { !$0.cause.isFurtherAttempt }
+                let retries = ordered.filter(\.cause.isFurtherAttempt)
+                ordered = retries + ordered.filter { !$0.cause.isFurtherAttempt }
             }
             listed += ordered.prefix(max(0, min(limit, queue.capacity(in: job))))
         }

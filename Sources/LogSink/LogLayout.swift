@@ -116,10 +116,9 @@ package struct LogLayout: Equatable, Sendable {
     package var change: Change {
         // The head's chunks are never dropped, including those that this change writes.
         let start = max(storedTailStart, headEnd)
-        return Change(
-            writes: fullChunks + (isStored ? [] : open.map { [$0] } ?? []),
-            dropped: start..<max(start, tailStart)
-        )
+        var writes = fullChunks
+        if !isStored, let open { writes.append(open) }
+        return Change(writes: writes, dropped: start..<max(start, tailStart))
     }
 
     /// Records that ``change`` has been stored.

@@ -85,12 +85,13 @@ private struct LineMatcher {
         guard line.isOpen || !parts.isEmpty else { return needle.isIn(line.text) }
         let earlierPart = parts.removeValue(forKey: line.stream)
         let text = (earlierPart?.text ?? []) + line.text
+        let wasFoundEarlier = earlierPart?.isFound ?? false
         let isFound = needle.isIn(text)
         if line.isOpen {
             let rest = Array(text.suffix(max(0, needle.bytes.count - 1)))
-            parts[line.stream] = (text: rest, isFound: isFound || earlierPart?.isFound == true)
+            parts[line.stream] = (text: rest, isFound: isFound || wasFoundEarlier)
         }
-        return isFound && earlierPart?.isFound != true
+        return isFound && !wasFoundEarlier
     }
 }
 

@@ -29,7 +29,7 @@ package struct Cooldown: StoreEncodable {
         writer.put(wasBackfill)
     }
 
-    /// When a cooldown of `length` ends or ended.
+    /// When a cooldown of `length` ends or ended; `.epoch` if no run is known to have ended.
     package func end(of length: Duration, at now: Instant) -> Instant {
         // A time written by a clock that was far ahead must not block the job until then.
         let isImplausible = now.duration(to: lastEnd) > length + Self.clockTolerance
@@ -57,13 +57,9 @@ extension StoreModel {
         if case .manual = start.cause { return }
         if let end = cooldownEnd(of: job) { throw .cooldown(until: end) }
         // Backfills are older and would starve the schedule, so they alternate with other starts.
-        if start.cause.isBackfill, cooldown(of: job).wasBackfill,
-            pendingStarts(of: job.uid).contains(where: {
-                !$0.cause.isBackfill && $0.notBefore <= now
-            })
-        {
-            throw .othersFirst
-        }
+        guard start.cause.isBackfill, cooldown(of: job).wasBackfill else { return }
+        let otherStarts = pendingStarts(of: job.uid).filter { !$0.cause.isBackfill }
+        if otherStarts.contains(where: { $0.notBefore <= now }) { throw .othersFirst }
     }
 
     /// Moves a start that was refused to the end of the cooldown; returns whether it did.

@@ -57,9 +57,9 @@ extension StoreModel {
     mutating func require(_ fact: FlowDataKey) -> Bool {
         isInFlow = true
         facts?.consult(fact)
-        guard facts?.loaded.contains(fact) == false else { return true }
-        facts?.missing.insert(fact)
-        return false
+        let isLoaded = facts?.loaded.contains(fact) ?? true
+        if !isLoaded { facts?.missing.insert(fact) }
+        return isLoaded
     }
 
     /// Returns whether `job` has a flow: dependencies, shards, a pool or the like.
@@ -84,9 +84,8 @@ extension StoreModel {
     /// A job's pending starts, oldest first; its open runs are loaded with them.
     mutating func pendingStarts(of job: UID) -> [PendingStart] {
         require(.work(job))
-        return pending.values.lazy.map(\.pendingStart).filter { $0.key.job == job }.sorted(
-            by: isOlder
-        )
+        let starts = pending.values.lazy.map(\.pendingStart).filter { $0.key.job == job }
+        return starts.sorted(by: isOlder)
     }
 
     /// Returns the list of scheduled times for which a step of `job` is stored.
@@ -98,11 +97,11 @@ extension StoreModel {
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
         let isStepLoaded = require(.ledger(key))  // Request both, even if this one is missing.
-        let isLoaded = require(.ledger(StepIndex.key(job))) && isStepLoaded
+        let isIndexLoaded = require(.ledger(StepIndex.key(job)))
         if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
             return stored
         }
-        guard isLoaded else { return FlowStep() }
+        guard isStepLoaded, isIndexLoaded else { return FlowStep() }
         // No step after the horizon has been discarded, so a missing one is blank.
         let horizon = index(of: job)?.horizon ?? .endOfTime
         guard time <= horizon else { return FlowStep() }

@@ -126,6 +126,6 @@ extension StoreModel {
 extension JobCursor {
     /// Whether the job runs on every node but the claim lists none, so the start must wait.
     fileprivate func lacksNodes(in context: ClaimContext?) -> Bool {
-        flow.shards == .nodes && context?.nodes.isEmpty != false
+        flow.shards == .nodes && (context?.nodes.isEmpty ?? true)
     }
 }

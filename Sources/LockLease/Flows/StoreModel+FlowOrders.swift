@@ -49,14 +49,14 @@ extension StoreModel {
 
     /// Returns `first` and all downstream jobs that share its scheduled times.
     mutating func chain(from first: UID) -> [JobCursor] {
-        var (found, rest, seen) = ([JobCursor](), [first][...], Set([first]))
-        while let uid = rest.popFirst() {
-            guard require(.work(uid)), let job = job(uid), uid == first || job.flow.isFollower
-            else {
-                continue
-            }
+        var found: [JobCursor] = []
+        var toVisit: ArraySlice<UID> = [first]
+        var seen: Set<UID> = [first]
+        while let uid = toVisit.popFirst() {
+            guard require(.work(uid)), let job = job(uid) else { continue }
+            guard uid == first || job.flow.isFollower else { continue }
             found.append(job)
-            rest += job.flow.followers.filter { seen.insert($0).inserted }
+            toVisit += job.flow.followers.filter { seen.insert($0).inserted }
         }
         return found
     }
@@ -79,8 +79,9 @@ extension StoreModel {
         var before = toRetry.map { step($0.uid, time) }
         var outcome = FlowOutcome(jobs: toRetry.map(\.name.name))
         outcome.caveats = zip(before, toRetry).flatMap { caveats(ofRetrying: $0, of: $1) }
-        for index in before.indices where !recheckPrecondition(&before[index], of: toRetry[index]) {
-            return FlowOutcome(.upstreamNotMet)
+        for index in before.indices {
+            let isStillMet = recheckPrecondition(&before[index], of: toRetry[index])
+            guard isStillMet else { return FlowOutcome(.upstreamNotMet) }
         }
         for job in toRetry {
             var step = step(job.uid, time)
@@ -123,10 +124,10 @@ extension StoreModel {
     private mutating func needsRetry(_ job: JobCursor, _ time: Instant) -> Bool {
         var step = step(job.uid, time)
         // An edit may have added an upstream job that had already finished.
-        for need in job.flow.needs
-        where job.flow.isFollower && step.phase == .waiting
-            && !self.step(need.job, time).isStandalone
-        { copyUpstream(need, time, &step, for: job) }
+        for need in job.flow.needs where job.flow.isFollower && step.phase == .waiting {
+            let upstream = self.step(need.job, time)
+            if !upstream.isStandalone { copyUpstream(need, time, &step, for: job) }
+        }
         guard !isBusy(job, at: time) else { return false }
         let wasKilled = step.state == .killed && step.isFinished
         let isReadyFollower = job.flow.isFollower && step.meets(job.flow)
@@ -158,9 +159,9 @@ extension StoreModel {
                 save(step, job.uid, time)
             }
             guard step.phase == .waiting else { continue }
-            (step.phase, step.state, step.reason) = (
-                .passed, .killed, Reasons.steps.chainKilled(author).text
-            )
+            step.phase = .passed
+            step.state = .killed
+            step.reason = Reasons.steps.chainKilled(author).text
             save(step, job.uid, time)
             put(.single(time, because: .after), of: job.uid)
         }

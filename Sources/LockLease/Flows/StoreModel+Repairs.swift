@@ -15,8 +15,9 @@ extension StoreModel {
         var step = currentStep(of: job, time)
         let following = step.isStandalone ? [] : Array(chain.dropFirst())
         // A job still in progress would finish with the previous attempt's results.
-        for busy in [job] + (order.scope == .always ? following : []) where isBusy(busy, at: time) {
-            return FlowOutcome(.inProgress(busy.name.name))
+        let mustBeIdle = order.scope == .always ? [job] + following : [job]
+        for member in mustBeIdle where isBusy(member, at: time) {
+            return FlowOutcome(.inProgress(member.name.name))
         }
         // Refuse if another attempt was made since the dry run that gave `order.attempt`.
         guard order.attempt.isNil(or: step.attempt + 1) else {
@@ -42,7 +43,8 @@ extension StoreModel {
         }
         let later = overtakingTime(of: step, job, time)
         if order.scope != .always, let later { return FlowOutcome(.overtaken(later)) }
-        let caveats = caveats(ofRetrying: step, of: job) + (later.map { [.overtaken($0)] } ?? [])
+        var caveats = caveats(ofRetrying: step, of: job)
+        if let later { caveats.append(.overtaken(later)) }
         guard recheckPrecondition(&step, of: job) else { return FlowOutcome(.upstreamNotMet) }
         var outcome = FlowOutcome(jobs: [job.name.name])
         outcome.attempt = step.attempt + 1

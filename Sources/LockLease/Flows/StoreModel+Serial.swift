@@ -13,7 +13,7 @@ private struct ParallelRanges {
     init(_ bytes: [UInt8]?) {
         var reader = ByteReader(bytes ?? [])
         let pairs = ifValid { try reader.list { (try $0.instant(), try $0.instant()) } }
-        all = (pairs ?? []).filter { $0 <= $1 }.map { $0...$1 }
+        all = (pairs ?? []).filter { from, to in from <= to }.map { from, to in from...to }
     }
 
     var bytes: [UInt8]? {
@@ -115,13 +115,12 @@ extension StoreModel {
         var reader = ByteReader(value(Self.membersKey(first.uid)) ?? [])
         for uid in ifValid({ try reader.texts() }) ?? [] { require(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
-        let waiting = pending.values.lazy.map(\.pendingStart).filter { start in
-            start.key.job == first.uid
-                ? start.cause.isShard || start.cause.isFurtherAttempt
-                : members.contains(start.key.job)
+        let continuing = pending.values.map(\.pendingStart).filter { start in
+            guard start.key.job == first.uid else { return members.contains(start.key.job) }
+            return start.cause.isShard || start.cause.isFurtherAttempt
         }
         let running = open { members.contains($0.key.job) }.map(\.record.key)
-        let others = (running + waiting.map(\.key)).filter { $0.scheduledTime != own }
+        let others = (running + continuing.map(\.key)).filter { $0.scheduledTime != own }
         guard let oldest = others.map(\.scheduledTime).min() else { return nil }
         if first.flow.isSerial || oldest <= regularThrough { return oldest }
         return others.filter { step($0.job, $0.scheduledTime).isSerial }.map(\.scheduledTime).min()
@@ -158,7 +157,8 @@ extension StoreModel {
         _ time: Instant,
         isMark: Bool = false
     ) -> Instant? {
-        guard isMark || job.flow.isFollower || step.shards.ended > step.shards.failed.count,
+        let keepsSuccessfulShards = step.shards.ended > step.shards.failed.count
+        guard isMark || job.flow.isFollower || keepsSuccessfulShards,
             let first = path(to: job, at: time)?.last, first.flow.isSerial
         else { return nil }
         if let last = index(of: first.uid)?.lastBegun, self.step(first.uid, time).attempt > 0 {

@@ -181,8 +181,9 @@ extension LeaseStore {
         let stored = try await ledger(TotalsCheckpoint.key)
         var checkpoint = TotalsCheckpoint(stored, epoch: head.epoch)
         let batches = try await events(after: checkpoint.added, limit: 500)
-        // The events were pruned: continue from the previous pass's head, or else the present one.
-        if batches == nil {
+        let werePruned = batches == nil
+        if werePruned {
+            // Continue from the previous pass's head, or else from the present one.
             checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head
         }
         checkpoint.head = head
@@ -208,6 +209,7 @@ extension LeaseStore {
             [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, checkpoint.bytes)]
                 + sums
         )
-        return batches != [] && checkpoint.added < head
+        let isFeedExhausted = batches == []
+        return !isFeedExhausted && checkpoint.added < head
     }
 }

@@ -81,9 +81,8 @@ extension StoreModel {
         let own = runs.values.map(\.record).filter { $0.key.job == uid }
         let waiting = pending.values.map(\.pendingStart.key).filter { $0.job == uid }
         inProgress.formUnion((own.filter(\.state.isOpen).map(\.key) + waiting).map(\.scheduledTime))
-        let attempts = Dictionary(own.map { ($0.key.scheduledTime, $0.key.attempt) }) {
-            max($0, $1)
-        }
+        let attempts = own.map { ($0.key.scheduledTime, $0.key.attempt) }
+        let lastAttempt = Dictionary(attempts, uniquingKeysWith: { max($0, $1) })
         let begun = Set(own.filter(\.hasBegun).map(\.key.scheduledTime))
         let skips = job.skips.values.map(\.range).sorted { $0.through < $1.through }
         var verdicts: [BackfillVerdict] = []
@@ -93,7 +92,7 @@ extension StoreModel {
             while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
             let isSkipped = proofs.first.map { $0.from < time } ?? false  // `from` is exclusive.
             // Even a run that never began counts as having run, unless a skip covers its time.
-            let hasRecordWithoutSkip = attempts[time] != nil && !isSkipped
+            let hasRecordWithoutSkip = lastAttempt[time] != nil && !isSkipped
             if inProgress.contains(time) {
                 verdicts.append(.isInProgress)
             } else if begun.contains(time) || hasRecordWithoutSkip {
@@ -109,7 +108,7 @@ extension StoreModel {
             }
         }
         let starts = zip(order.scheduledTimes, verdicts).filter { $1.isStart }.map { time, _ in
-            RunKey(job: uid, scheduledTime: time, attempt: (attempts[time] ?? 0) + 1)
+            RunKey(job: uid, scheduledTime: time, attempt: (lastAttempt[time] ?? 0) + 1)
         }
         return (verdicts, starts)
     }

@@ -147,8 +147,7 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
         }
         // Nearly every call only adds entries, and can skip the search for removed keys.
         let addedCount = put.count { $0.isNew }
-        removed =
-            after.count == before.count + addedCount
-            ? [] : before.keys.filter { after[$0] == nil }.sorted()
+        let hasKeptAllKeys = after.count == before.count + addedCount
+        removed = hasKeptAllKeys ? [] : before.keys.filter { after[$0] == nil }.sorted()
     }
 }

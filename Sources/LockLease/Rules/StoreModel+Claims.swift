@@ -120,8 +120,8 @@ extension StoreModel {
             $0.pendingStart.key.job == job.uid && $0.pendingStart.cause == .queued
         }
         let plan = OverlapPlan(runs, job: overlapView(job), queued: queued, limit: queueLimit)
-        let starts =
-            job.policy.flow?.defersStart == true ? 0 : plan.decisions.count { $0 == .start }
+        let defersStart = job.policy.flow?.defersStart == true
+        let starts = defersStart ? 0 : plan.decisions.count { $0 == .start }
         try admit(starts, of: job.name.tenant)
         return plan
     }
@@ -137,9 +137,8 @@ extension StoreModel {
     ) throws(ClaimRefusal) -> Bool {
         guard job.admits(start.cause) else { throw .paused }
         guard start.notBefore <= now + tolerance else { throw .notDue }
-        guard !skipIfTooLate(start, of: job), try admitToFlow(start, of: job, by: node) else {
-            return false
-        }
+        if skipIfTooLate(start, of: job) { return false }
+        guard try admitToFlow(start, of: job, by: node) else { return false }
         try admit(1, of: job.name.tenant)
         return true
     }

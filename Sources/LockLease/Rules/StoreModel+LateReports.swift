@@ -53,8 +53,8 @@ extension StoreModel {
         runs[id]?.record.ending = ending
         // A report of `lost` reopens the run only if the node stopped it in an outage, and the
         // report gives it a retry that the recorded loss did not.
-        let isRetried = run.retry == nil && conclusion(of: run, report).next != nil
-        let restartsAfterOutage = report.kind == .stoppedInOutage && isRetried
+        let gainsRetry = run.retry == nil && conclusion(of: run, report).next != nil
+        let restartsAfterOutage = report.kind == .stoppedInOutage && gainsRetry
         if report.state == .lost, !restartsAfterOutage { return nil }
         // A waiting next attempt is withdrawn, but only if this loss has caused it.
         if let waiting = pendingStarts(of: key.job).first(where: { $0.key == key.nextAttempt }) {
@@ -89,10 +89,10 @@ extension StoreModel {
         guard !step.shards.isStopped else { return false }
         if run.cause.isShard {
             // Shards bypass `overlap`, so check that no later scheduled time has taken the slot.
-            guard
-                !step.isFinished
-                    || activeTimes(of: job.uid, counting: \.isShard).count < job.capacity
-            else { return false }
+            if step.isFinished {
+                let usedSlots = activeTimes(of: job.uid, counting: \.isShard).count
+                guard usedSlots < job.capacity else { return false }
+            }
             guard step.shards.firstAttempt <= key.attempt,
                 step.shards.count == key.shard.count, step.shards.failed.contains(key.shard.index)
             else { return false }
@@ -125,9 +125,8 @@ extension StoreModel {
         let steps = members.dropFirst().map { step($0.uid, time) }
         if steps.contains(where: { $0.phase == .begun || $0.phase == .ended }) { return true }
         // Jobs with schedules of their own keep their steps under other times.
-        let scheduled = members.flatMap(\.flow.followers).compactMap { self.job($0) }.filter {
-            !$0.flow.isFollower
-        }
+        let downstream = members.flatMap(\.flow.followers).compactMap { self.job($0) }
+        let scheduled = downstream.filter { !$0.flow.isFollower }
         // Assume that one has started if it accepts this loss, or the skips that followed it.
         return scheduled.flatMap(\.flow.needs).contains { need in
             members.contains { $0.uid == need.job }

@@ -125,8 +125,8 @@ extension StoreModel {
                 }
                 (run, completion) = (reopened, completion.afterTakeover)
             }
-            let (retry, hasMoved) = close(run, completion)
-            affectsStarts = affectsStarts || hasMoved
+            let (retry, hasPendingStarts) = close(run, completion)
+            if hasPendingStarts { affectsStarts = true }
             hasChanged = true
             return .recorded(retry: retry)
         }
@@ -165,7 +165,7 @@ extension StoreModel {
         for run in lost {
             let ending = RunEnding(reason(run.record.node), unconfirmedEnd: .nodeSilent)
             let closed = close(run, Completion(closing: run, as: .lost, ending))
-            if closed.hasMovedStarts { affectsStarts = true }
+            if closed.hasPendingStarts { affectsStarts = true }
         }
         countWrite(pendingStarts: affectsStarts)
     }
@@ -174,7 +174,7 @@ extension StoreModel {
     mutating func close(
         _ run: StoredRun,
         _ report: Completion
-    ) -> (retry: PendingStartID?, hasMovedStarts: Bool) {
+    ) -> (retry: PendingStartID?, hasPendingStarts: Bool) {
         var run = run
         let key = run.record.key
         facts?.subject = key.job

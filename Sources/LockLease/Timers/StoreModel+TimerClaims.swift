@@ -6,6 +6,8 @@
 internal import Vocabulary
 
 extension StoreModel {
+    private typealias Candidate = (timer: TimerRecord, lowestBuild: Int)
+
     /// Starts due timers of `job` on `node` as limits allow, and reports when to claim again.
     mutating func claim(
         _ claim: TimerClaim,
@@ -28,8 +30,8 @@ extension StoreModel {
         var candidates = match(startable, with: claim)
         // A timer must not start before an earlier one of its group that has to keep waiting.
         if !turns.isEmpty {
-            let overtaking = overtaking(candidates.map(\.0.id), among: due)
-            candidates.removeAll { overtaking.contains($0.0.id) }
+            let overtaking = overtaking(candidates.map(\.timer.id), among: due)
+            candidates.removeAll { overtaking.contains($0.timer.id) }
         }
         let admission = admit(timers: candidates.count, of: job, &call)
         begin(candidates.prefix(admission.count), for: claim, of: job, on: node, admission, &call)
@@ -54,15 +56,14 @@ extension StoreModel {
         // If a limit was reached, more timers may be due than were loaded.
         let found = max(due.count, turns.count)
         let isLimited = found == claim.limit || timerFacts.cutJobs.contains(job.uid)
-        let next = found > 0 && isLimited ? now : nextClaimableTime()
-        call.outcome.next =
-            admission.retry
-            ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
+        let next = (found > 0 && isLimited) ? now : nextClaimableTime()
+        let nextWithinHorizon = next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
+        call.outcome.next = admission.retry ?? nextWithinHorizon
     }
 
     /// Opens an attempt of each timer, for which `admission` has room, and grants it.
     private mutating func begin(
-        _ candidates: ArraySlice<(TimerRecord, Int)>,
+        _ candidates: ArraySlice<Candidate>,
         for claim: TimerClaim,
         of job: JobCursor,
         on node: NodeName,
@@ -96,8 +97,8 @@ extension StoreModel {
     }
 
     /// Returns the `timers` that the claim's workers can run, each with the lowest build to do so.
-    private func match(_ timers: [TimerRecord], with claim: TimerClaim) -> [(TimerRecord, Int)] {
-        guard var builds = claim.builds else { return timers.map { ($0, 0) } }
+    private func match(_ timers: [TimerRecord], with claim: TimerClaim) -> [Candidate] {
+        guard var builds = claim.builds else { return timers.map { (timer: $0, lowestBuild: 0) } }
         return timers.compactMap { timer in
             let wait = timer.at.duration(to: now)
             return builds.reserve(
@@ -105,7 +106,7 @@ extension StoreModel {
                 dueFor: wait,
                 deadline: claim.deadline,
                 fallback: timer.buildFallback
-            ).map { (timer, $0) }
+            ).map { (timer: timer, lowestBuild: $0) }
         }
     }
 

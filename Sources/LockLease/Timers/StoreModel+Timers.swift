@@ -175,6 +175,7 @@ extension StoreModel {
         }
         let result: TimerResponse.Result
         var isRepeated = false
+        let wouldExceedCapacity = timer == nil && call.outcome.added >= capacity
         switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
         case .move(let time):
@@ -187,8 +188,7 @@ extension StoreModel {
             } else {
                 result = .nothingToRetry
             }
-        case .set where timer == nil && call.outcome.added >= capacity,
-            .cancel where timer == nil && call.outcome.added >= capacity:
+        case .set where wouldExceedCapacity, .cancel where wouldExceedCapacity:
             result = .overQuota
         case .set(let setting) where timer == nil && needsRepeatMark(setting, of: job):
             result = .refused

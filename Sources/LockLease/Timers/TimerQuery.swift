@@ -201,9 +201,11 @@ extension LeaseStore {
                 guard oldest <= through else { continue }
                 // Small commits let other work proceed in between.
                 let order = TimerOrder(.purge(state, through: through, limit: 500), of: uid)
-                while !Task.isCancelled,
-                    case let removed = try await timers(order, posting: []).removed, removed > 0
-                { count += removed }
+                while !Task.isCancelled {
+                    let removed = try await timers(order, posting: []).removed
+                    guard removed > 0 else { break }
+                    count += removed
+                }
             }
         }
         try await pruneTimerRetries()

@@ -59,9 +59,8 @@ extension TimerRecord {
         if wanted.data.group == nil {
             (wanted.data.group, wanted.sequence) = (current.data.group, current.sequence)
         }
-        // The current plan is in force if it is still to run, is running or has succeeded.
-        let isInForce =
-            next != nil || state == .done || [.waiting, .running].contains(state) && !isStopped
+        let isActive = (state == .waiting || state == .running) && !isStopped
+        let isInForce = next != nil || isActive || state == .done
         if isInForce, wanted.due == current.due, wanted.data == current.data,
             wanted.latest == current.latest
         {
@@ -98,11 +97,8 @@ extension TimerRecord {
 
     /// Records the change's idempotency token, with its bits inverted if a cancel came too late.
     mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
-        guard let request = change.requestToken,
-            ![.nothingToRetry, .wrongState, .refused].contains(result)
-        else {
-            return
-        }
+        let isRejected = result == .nothingToRetry || result == .wrongState || result == .refused
+        guard let request = change.requestToken, !isRejected else { return }
         remember(result == .started ? ~request : request)
     }
 
@@ -112,9 +108,8 @@ extension TimerRecord {
     }
 
     private mutating func remember(_ request: UInt64) {
-        earlierRequestTokens = (earlierRequestTokens + [requestToken]).suffix(
-            Self.earlierTokenLimit
-        )
+        let tokens = earlierRequestTokens + [requestToken]
+        earlierRequestTokens = tokens.suffix(Self.earlierTokenLimit)
         requestToken = request
     }
 
@@ -146,7 +141,8 @@ extension TimerRecord {
     mutating func move(to time: Instant, at now: Instant) -> TimerResponse.Result {
         guard state == .waiting else { return .wrongState }
         // A grouped timer that is due and stays due keeps `due`, and so its place in its group.
-        if !hasStarted, group == nil || plan.due > now || time > now {
+        let keepsPlaceInGroup = group != nil && plan.due <= now && time <= now
+        if !hasStarted, !keepsPlaceInGroup {
             plan.due = min(time, plan.latest ?? time)
             firstDueTime = nil
         }
@@ -255,7 +251,8 @@ extension TimerRecord {
         else { return }
         // A manual retry resets `losses`. After one, only a success makes another run unnecessary.
         let isRetriedByHand = state == .waiting && losses == 0
-        guard report.state.isSuccessful || !isRetriedByHand && !mayHaveRun else { return }
+        let needsSuccess = isRetriedByHand || mayHaveRun
+        if needsSuccess, !report.state.isSuccessful { return }
         if state == .waiting, !isRetriedByHand { losses -= 1 }  // The loss no longer counts.
         end(report.afterTakeover, under: policy, at: now)
     }
