@@ -21,7 +21,7 @@ package enum ProgressLine: Equatable, Sendable {
     /// rounded down, so that 100 means done. A trailing carriage return is ignored.
     package init?(_ line: [UInt8]) {
         guard line.starts(with: Self.marker), line.count <= 2 * Self.textLimit else { return nil }
-        let text = line.last == 0x0D ? line.dropLast() : line[...]
+        let text = line.last == UInt8(ascii: "\r") ? line.dropLast() : line[...]
         guard let text = String(validating: text.dropFirst(Self.marker.count), as: UTF8.self) else {
             return nil
         }
@@ -57,13 +57,12 @@ package enum ProgressLine: Equatable, Sendable {
     private static func percent(_ text: Substring) -> Int? {
         let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         let hasOnlyDigits = parts.allSatisfy { $0.allSatisfy { (0x30...0x39).contains($0) } }
-        guard hasOnlyDigits, text.utf8.count <= 12, !parts[0].isEmpty else { return nil }
-        if parts.count == 1 { return Int(text).flatMap { $0 <= 100 ? $0 : nil } }
-        guard parts.count == 2, !parts[1].isEmpty, let whole = Int(Substring(parts[0])) else {
-            return nil
-        }
-        guard whole <= 1 else { return nil }
-        if whole == 1 { return parts[1].allSatisfy { $0 == UInt8(ascii: "0") } ? 100 : nil }
+        guard hasOnlyDigits, parts.count <= 2, !parts.contains(where: \.isEmpty) else { return nil }
+        guard text.utf8.count <= 12, let whole = Int(Substring(parts[0])) else { return nil }
+        let isPercentage = parts.count == 1
+        if isPercentage { return whole <= 100 ? whole : nil }
+        if whole == 1, parts[1].allSatisfy({ $0 == UInt8(ascii: "0") }) { return 100 }
+        guard whole == 0 else { return nil }
         // Uses the digits, because 0.29 * 100 is not 29 in floating point.
         let decimals = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]  // Pads `.4` to `.40`.
         return decimals[0] * 10 + decimals[1]

@@ -95,8 +95,8 @@ package struct SecretMask: Sendable {
             var child = nodes[Int(node)].firstChild
             while child != 0 {
                 queue.append(child)
-                let (above, byte) = (nodes[Int(node)].fallback, nodes[Int(child)].byte)
-                let fallback = node == 0 ? 0 : step(above, byte)
+                let parentFallback = nodes[Int(node)].fallback
+                let fallback = node == 0 ? 0 : step(parentFallback, nodes[Int(child)].byte)
                 nodes[Int(child)].fallback = fallback
                 if nodes[Int(child)].matchLength == 0 {
                     nodes[Int(child)].matchLength = nodes[Int(fallback)].matchLength
@@ -130,7 +130,7 @@ package struct SecretMask: Sendable {
     /// How many of the last bytes may be the beginning of a secret.
     func depth(of node: Int32) -> Int { Int(nodes[Int(node)].depth) }
     /// How many of the last bytes are a secret; 0: none.
-    func found(at node: Int32) -> Int { Int(nodes[Int(node)].matchLength) }
+    func matchLength(at node: Int32) -> Int { Int(nodes[Int(node)].matchLength) }
 
     /// The first index from `start` where a secret may begin; the last index always qualifies.
     func nextBeginning(in bytes: [UInt8], from start: Int) -> Int {
@@ -184,7 +184,7 @@ package struct SecretFilter: Sendable {
             position += 1
             held.append(byte)
             node = mask.step(node, byte)
-            let length = mask.found(at: node)
+            let length = mask.matchLength(at: node)
             if length > 0 { recordMatch(held.count - length..<held.count) }
         }
         release(into: &output, keeping: mask.depth(of: node))

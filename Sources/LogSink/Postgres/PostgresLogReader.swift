@@ -75,12 +75,12 @@ package actor PostgresLogReader: LogReader {
         at now: Instant,
         isRecorded: @Sendable (RunID) async throws -> Bool
     ) async throws {
-        let old = """
+        let oldOpenLogs = """
             SELECT log.run FROM log_entry JOIN log USING (id) WHERE log_entry.closed_at IS NULL
             AND opened_at < $1 - greatest(keep_age, 86400000) ORDER BY random() LIMIT 500
             """
         let close = "UPDATE log SET closed_at = opened_at WHERE run = $1 AND closed_at IS NULL"
-        let runs = try client.query(old, .integer(now.unixMilliseconds)).map { $0.text(0) }
+        let runs = try client.query(oldOpenLogs, .integer(now.unixMilliseconds)).map { $0.text(0) }
         for case let run? in runs where try await !isRecorded(RunID(run)) {
             _ = try client.query(close, .text(run))
         }
@@ -133,9 +133,11 @@ package actor PostgresLogReader: LogReader {
         let sql = "SELECT run, end_offset FROM log WHERE run = ANY($1) AND closed_at IS NULL"
         // If the query fails, all readers resume and get the error from their next read.
         let response = ifSuccessful { try client.query(sql, .texts(runs.map(\.text))) }
+        let openLogs = response?.map { (run: $0.text(0), end: $0.integer(1)) } ?? []
+        var ends: [String?: Int64] = [:]
+        for log in openLogs { ends[log.run] = log.end }
         // A log that is closed or gone has no row, so its readers resume too.
-        let ends = Dictionary(response?.map { ($0.text(0), $0.integer(1)) } ?? []) { $1 }
-        for run in runs { waiters.grew(run, to: ends[run.text, default: nil]) }
+        for run in runs { waiters.grew(run, to: ends[run.text]) }
         schedulePoll()
     }
 }

@@ -62,9 +62,9 @@ actor PostgresLogUpkeep {
         try await countNewLogs(after: settled, in: round)
         try await audit(after: audited, in: round)
         var expired = 0
-        while round.hasTime, case let logs = try find(Inventory.expiredLogs, [round.now]),
-            !logs.isEmpty
-        {
+        while round.hasTime {
+            let logs = try find(Inventory.expiredLogs, [round.now])
+            if logs.isEmpty { break }
             expired += try await remove(logs, in: round)
         }
         var shares = LogShares(try uses(ifOver: policy.totalBytes), limit: policy.totalBytes)
@@ -86,7 +86,7 @@ actor PostgresLogUpkeep {
         while round.hasTime {
             let logs = try find(Inventory.openLogs, [.integer(last)])
             guard let end = logs.last else { return }
-            try await reconcile(logs, after: nil, in: round)
+            try await reconcile(logs, afterRunning: nil, in: round)
             last = end.id
         }
     }
@@ -103,7 +103,7 @@ actor PostgresLogUpkeep {
             let hasReachedRecentLog = settled != last  // Only a recent log holds `settled` back.
             if !hasReachedRecentLog { settled = logs.prefix { !$0.isRecent }.last?.id ?? settled }
             let progress = Step.once("UPDATE log_upkeep SET settled = $1", [.integer(settled)])
-            try await reconcile(logs, after: progress, in: round)
+            try await reconcile(logs, afterRunning: progress, in: round)
             guard logs.count == Inventory.page else { return }
             last = end.id
         }
@@ -112,9 +112,10 @@ actor PostgresLogUpkeep {
     /// Checks the next page of all logs, which finds any that was committed very late.
     private func audit(after start: Int64, in round: Round) async throws(LogError) {
         let logs = try find(Inventory.allLogs, [.integer(start)])
-        let next: Int64 = logs.count == Inventory.page ? logs.last?.id ?? 0 : 0  // 0 starts over.
+        var next: Int64 = 0  // After the last page, the audit starts over.
+        if logs.count == Inventory.page, let last = logs.last { next = last.id }
         let progress = Step.once("UPDATE log_upkeep SET audited = $1", [.integer(next)])
-        try await reconcile(logs, after: progress, in: round)
+        try await reconcile(logs, afterRunning: progress, in: round)
     }
 
     /// The space that each job takes; none while all together take at most `limit`.
@@ -151,7 +152,7 @@ actor PostgresLogUpkeep {
                 return bytes < Self.bytesAtOnce
             }
             let removal = Step.once(Inventory.remove, [.integers(batch.map(\.id))])
-            removed += try await reconcile(Array(batch), after: removal, in: round)
+            removed += try await reconcile(Array(batch), afterRunning: removal, in: round)
             rest = rest.dropFirst(batch.count)
         }
         return removed
@@ -163,7 +164,7 @@ actor PostgresLogUpkeep {
     @discardableResult
     private func reconcile(
         _ logs: [Log],
-        after change: Step?,
+        afterRunning change: Step?,
         in round: Round
     ) async throws(LogError) -> Int {
         let jobs: [Parameter] = [
@@ -183,7 +184,6 @@ actor PostgresLogUpkeep {
 
     private func find(_ query: String, _ values: [Parameter]) throws(LogError) -> [Log] {
         try send([.once(query, values)])[0].map { row in
-            // These columns are never null.
             let (id, job, bytes) = (row.integer(0) ?? 0, row.text(1) ?? "", row.integer(2) ?? 0)
             return Log(id: id, job: job, bytes: bytes, isRecent: row.flag(3) == true)
         }

@@ -134,9 +134,11 @@ package actor SQLiteLogReader: LogReader {
             if version != lastDataVersion {
                 lastDataVersion = version
                 for run in waiters.runs {
-                    let row = try tables.row(of: run)
-                    // `nil`, for a closed or removed log, resumes all of its readers.
-                    waiters.grew(run, to: row?.isClosed == false ? row?.end : nil)
+                    if let row = try tables.row(of: run), !row.isClosed {
+                        waiters.grew(run, to: row.end)
+                    } else {
+                        waiters.ended(run)
+                    }
                 }
             }
         } catch {

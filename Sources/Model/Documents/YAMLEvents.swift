@@ -76,7 +76,7 @@ struct YAMLEvents: ~Copyable {
             unsafe Self.blamesContext(message, context) ? state.context_mark : state.problem_mark
         return unsafe YAMLParseFailure(
             message: message,
-            line: isEncodingError ? lines(before: state.problem_offset) : Int(mark.line) + 1,
+            line: isEncodingError ? line(at: state.problem_offset) : Int(mark.line) + 1,
             column: isEncodingError ? 1 : Int(mark.column) + 1,
             isEncoding: isEncodingError
         )
@@ -89,7 +89,7 @@ struct YAMLEvents: ~Copyable {
     }
 
     /// Returns the number, counted from 1, of the line that contains the byte at `offset`.
-    private func lines(before offset: Int) -> Int {
+    private func line(at offset: Int) -> Int {
         unsafe input.prefix(offset).count { $0 == UInt8(ascii: "\n") } + 1
     }
 

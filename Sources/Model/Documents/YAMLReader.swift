@@ -45,9 +45,8 @@ struct YAMLReader: ~Copyable {
         }
         if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
         if let anchor = event.anchor, !isForeign { throw event.error(.alias("&" + anchor)) }
-        if let tag = event.tag, short(tag) != "!!str" || !isForeign {
-            throw event.error(.tag(short(tag)))
-        }
+        guard let tag = event.tag else { return event }
+        guard isForeign, short(tag) == "!!str" else { throw event.error(.tag(short(tag))) }
         return event
     }
 

@@ -120,7 +120,8 @@ struct YAMLWriter {
     /// Returns `|` with the indicators that preserve outer white space (YAML 1.2.2, section 8.1.1).
     private static func blockHeader(of text: String) -> String {
         // A parser would mistake leading blanks for indentation, so `2` states its width.
-        let indentation = text.unicodeScalars.first.map(isVisible) == true ? "" : "2"
+        let startsVisibly = text.unicodeScalars.first.map(isVisible) ?? false
+        let indentation = startsVisibly ? "" : "2"
         guard text.hasSuffix("\n") else { return "|\(indentation)-" }
         let endsInEmptyLine = text == "\n" || text.hasSuffix("\n\n")
         return "|\(indentation)\(endsInEmptyLine ? "+" : "")"

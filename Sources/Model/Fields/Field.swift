@@ -18,7 +18,7 @@ package struct Field<Owner: Document>: Sendable {
     private(set) var write: @Sendable (Owner) -> Value?
     private(set) var isEncoded: @Sendable (Owner) -> Bool
     /// The condition for decoding the field; `nil` if it is decoded whenever it is present.
-    private(set) var isRead: (@Sendable (MappingMembers<Owner>) -> Bool)?
+    private(set) var readCondition: (@Sendable (MappingMembers<Owner>) -> Bool)?
     private(set) var missingError: Reason?
     /// Whether `null` is passed to the field's format, rather than treated as an omission.
     private(set) var readsNull = false
@@ -144,7 +144,7 @@ extension Field {
 
     /// Returns a copy that decoding ignores unless `condition` holds.
     package func read(if condition: @escaping @Sendable (MappingMembers<Owner>) -> Bool) -> Self {
-        modified(self) { $0.isRead = condition }
+        modified(self) { $0.readCondition = condition }
     }
 
     /// Returns a copy with a `rule` that completes the document after this field is processed.
@@ -172,7 +172,7 @@ extension Field {
         )
         outer.missingError = missingError
         outer.readsNull = readsNull
-        if let isRead { outer = outer.read { isRead(MappingMembers($0)) } }
+        if let readCondition { outer = outer.read { readCondition(MappingMembers($0)) } }
         for rule in rules { outer = outer.then { rule(&$0[keyPath: part], MappingMembers($1)) } }
         return outer
     }

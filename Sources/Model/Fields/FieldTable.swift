@@ -153,10 +153,8 @@ package struct FieldTable<Owner: Document>: Sendable {
             let mayBeRead = isChosen || !field.description.isAlternative
             let isRequired = isChosen || field.description.presence == .required
             if let value = field.readsNull ? given[field.name] : members[field.name] {
-                // A field stays unread if another alternative won, or its condition or value fails.
-                let isRead =
-                    mayBeRead && field.isRead?(members) != false
-                    && field.read(value, &owner, members.location[field.name])
+                let shouldRead = mayBeRead && (field.readCondition?(members) ?? true)
+                let isRead = shouldRead && field.read(value, &owner, members.location[field.name])
                 if !isRead { members.unread.append(field.name) }
             } else if let missingError = field.missingError {
                 members.location[field.name].report(missingError)

@@ -22,13 +22,13 @@ extension JSONSchema {
     ) -> Keywords {
         let merged = Shape.variants(key: key, variants).mergedFields
         guard use == .checking else { return mapping(of: merged, at: context) }
-        let all = variants.map { properties($0.fields, in: context) }
+        let byVariant = variants.map { properties($0.fields, in: context) }
         let discriminator = merged.filter { $0.name == key }
-        let common = (all.first ?? [:]).filter { name, schema in
-            all.allSatisfy { $0[name] == schema }
+        let sameInAll = (byVariant.first ?? [:]).filter { name, schema in
+            byVariant.allSatisfy { $0[name] == schema }
         }
-        .merging(properties(discriminator, in: context)) { $1 }
-        let rules = zip(variants, all).map { variant, properties -> Value in
+        let common = sameInAll.merging(properties(discriminator, in: context)) { $1 }
+        let rules = zip(variants, byVariant).map { variant, properties -> Value in
             var rest = Self.exactlyOneAlternative(among: variant.fields)
             rest["properties"] = .object(properties.filter { common[$0.key] == nil })
             rest["propertyNames"] = ["enum": .of(variant.fields.map(\.name))]
@@ -97,9 +97,9 @@ extension JSONSchema {
     }
 
     private func schema(of field: FieldDescription, in parent: TextFields.Place) -> Value {
-        let isNeeded = use == .checking && field.presence == .required
+        let rejectsNull = use == .checking && field.presence == .required
         var keywords = schema(
-            of: isNeeded ? field.shape : field.shape.orNull,
+            of: rejectsNull ? field.shape : field.shape.orNull,
             at: texts.context(of: field.name, in: parent)
         )
         var sentences = [field.help] + field.shape.choices.compactMap(\.boundsDescription)

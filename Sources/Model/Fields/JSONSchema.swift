@@ -139,7 +139,7 @@ package struct JSONSchema: Sendable {
 extension Shape {
     /// This shape, extended to accept `null`.
     package var orNull: Self {
-        choices.contains { if case .null = $0 { true } else { false } }
-            ? self : .oneOf([self, .null])
+        for case .null in choices { return self }
+        return .oneOf([self, .null])
     }
 }

@@ -113,9 +113,11 @@ extension Format<UInt8> {
                 for name in written where !names.contains(name) {
                     location.reportInvalid(.string(name), write: "some of mon, tue, …, sun")
                 }
-                return zip(names, bits).reduce(0) { written.contains($1.0) ? $0 | $1.1 : $0 }
+                var mask: UInt8 = 0
+                for (name, bit) in zip(names, bits) where written.contains(name) { mask |= bit }
+                return mask
             } back: { mask in
-                zip(names, bits).filter { mask & $1 != 0 }.map(\.0)
+                zip(names, bits).filter { _, bit in mask & bit != 0 }.map { name, _ in name }
             }
     }
 }

@@ -110,7 +110,6 @@ package struct MemberView: PayloadStruct {
     /// The problems in `incidents`, each as a code with values, which clients can translate.
     package var codedIncidents: [Reason] = []
 
-    /// Forwards to the member's gossiped properties.
     package subscript<Property>(dynamicMember path: KeyPath<MemberNewsView, Property>) -> Property {
         gossiped[keyPath: path]
     }

@@ -73,10 +73,9 @@ package struct OpenAPI {
         if operation.scope == .open { members["security"] = [] }
         if let body = endpoint.body {
             // Inlined, because a request must not have additional fields, whereas a response may.
+            let acceptsUnknownFields = endpoint.traits.contains(.readsRawBody)
             let schema = components.mapping(of: body.fields)
-                .with(
-                    endpoint.traits.contains(.readsRawBody) ? [:] : ["additionalProperties": false]
-                )
+                .with(acceptsUnknownFields ? [:] : ["additionalProperties": false])
             let content: Value = ["schema": schema, "example": endpoint.bodyType.example ?? [:]]
             members["requestBody"] = ["content": ["application/json": content]]
         }

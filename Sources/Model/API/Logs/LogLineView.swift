@@ -99,7 +99,6 @@ package enum LogEntry: Sendable {
 }
 
 extension Field where Owner: Payload {
-    /// The field `missing` of a response about a log.
     static func missingBytes(_ path: Path<Range<Int64>?>) -> Self {
         let pair = Format<[Int64]>.list(of: Int64.wireFormat, count: 2)
         let range: Format<Range<Int64>> = pair.converted { bounds, location in

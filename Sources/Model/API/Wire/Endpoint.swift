@@ -160,9 +160,11 @@ package struct EndpointDescription: Sendable {
     }
 
     func path(with segments: [String]) -> String {
-        zip(captures, segments).reduce(pattern) { path, step in
-            path.replacing("{\(step.0)}", with: PercentCoding.encode(step.1))
+        var path = pattern
+        for (name, segment) in zip(captures, segments) {
+            path = path.replacing("{\(name)}", with: PercentCoding.encode(segment))
         }
+        return path
     }
 }
 

@@ -94,16 +94,15 @@ package struct JobGraph: Sendable {
         skipping skipped: String? = nil
     ) -> [String] {
         var succeeded: Set = [first]
-        return order.filter { name in
-            guard name != first, name != skipped, chainRoots[name] == first,
-                let job = members[name]?.job, time.map(job.isPaused) != true
-            else { return false }
+        for name in order where name != first && name != skipped {
+            guard chainRoots[name] == first, let job = members[name]?.job else { continue }
+            if let time, job.isPaused(at: time) { continue }
             let runs = job.spec.flow.after.allSatisfy { other, required in
                 required.isMet(by: succeeded.contains(other) ? .succeeded : .skipped)
             }
-            // A job that runs counts as succeeded for the jobs after it.
-            return runs && succeeded.insert(name).inserted
+            if runs { succeeded.insert(name) }
         }
+        return order.filter { $0 != first && succeeded.contains($0) }
     }
 
     /// The downstream jobs that run at `time` although `name` is paused.
@@ -116,9 +115,10 @@ package struct JobGraph: Sendable {
     /// Returns all direct and indirect downstream jobs of `name`, in order.
     package func followers(of name: String) -> [String] {
         var reached: Set = [name]
-        return order.filter { other in
-            members[other]?.job.links.after.keys.contains { reached.contains($0) } == true
-                && reached.insert(other).inserted
+        for other in order {
+            guard let upstream = members[other]?.job.links.after.keys else { continue }
+            if !reached.isDisjoint(with: upstream) { reached.insert(other) }
         }
+        return order.filter { $0 != name && reached.contains($0) }
     }
 }

@@ -112,11 +112,10 @@ extension JobSpec {
 
     /// Reports an error for each field that is set outside its scope and is rejected there.
     static func checkScopes(_ spec: Self, _ members: MappingMembers<Self>) {
-        // Skip a stored spec, which is already validated, and one whose schedule is present but
-        // failed to decode, since that job would appear to have no schedule.
-        guard !members.location.context.isStored,
-            members.has(\.schedules) == members.isRead(\.schedules)
-        else { return }
+        if members.location.context.isStored { return }  // A stored spec is already validated.
+        // A job whose schedule failed to decode would appear to have no schedule.
+        let hasInvalidSchedule = members.has(\.schedules) != members.isRead(\.schedules)
+        if hasInvalidSchedule { return }
         for (row, _, _) in spec.mismatches {
             if let reason = row.scope.rejection?(spec) {
                 members.location[row.field.name].report(reason)
@@ -142,10 +141,9 @@ extension JobSpec {
             + mismatches.compactMap { row, mismatch, value in
                 let name = row.field.name
                 // The default is decoded and encoded again, so that its spelling does not matter.
-                if let given = defaults[name],
-                    (row.field.encoded(in: Self(lenient: [name: given])) ?? given) == value
-                {
-                    return nil
+                if let given = defaults[name] {
+                    let tenantDefault = row.field.encoded(in: Self(lenient: [name: given])) ?? given
+                    if value == tenantDefault { return nil }
                 }
                 guard case .starts(let kinds) = mismatch else {
                     return Reasons.warnings.ignoredByTask(name, task.kind.rawValue)

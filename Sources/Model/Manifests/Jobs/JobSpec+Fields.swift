@@ -129,8 +129,8 @@ extension JobSpec: Document {
             if $0.task.sqlTask != nil { $1.tasks.insert(.message) }
         }
         .rejectedElsewhere { spec in
-            spec.task.app != nil
-                ? Reasons.jobs.secretsOfApp() : spec.pod.map { _ in Reasons.tasks.secretsOfPod() }
+            if spec.task.app != nil { return Reasons.jobs.secretsOfApp() }
+            return spec.pod == nil ? nil : Reasons.tasks.secretsOfPod()
         },
         Field(
             "fill_names",
