@@ -32,7 +32,7 @@ extension Manifest {
         }
         let version = try envelope.version()
         guard let subject else { throw envelope.unknownKind }
-        try envelope.requireFields(of: subject)
+        try envelope.rejectFields(notOf: subject)
         self.init(subject, name: name, spec: item[Key.spec] ?? [:])
         self.version = version
         pause = try envelope.pause(from: time)
@@ -115,8 +115,7 @@ private struct Envelope {
         throw Problems.manifests.manifestOfOtherTenant(reason).at(pointer(to: key), reason)
     }
 
-    /// Refuses the fields that only other kinds have.
-    func requireFields(of subject: Manifest.Subject) throws(Problem) {
+    func rejectFields(notOf subject: Manifest.Subject) throws(Problem) {
         if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
             throw Problems.manifests.pauseOnlyForJobs()
                 .at(pointer(to: .pause), Problems.manifests.calendarNotPausable())

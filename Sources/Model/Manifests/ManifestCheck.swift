@@ -30,8 +30,7 @@ package struct ManifestCheck {
     private let assignment: SetAssignment
     /// The index of each manifest by title, whether or not its spec is valid.
     private var indices: [String: Int] = [:]
-    /// The valid specs, by title.
-    private var specs: [String: Value] = [:]
+    private var validSpecsByTitle: [String: Value] = [:]
     private var settings = TenantSpec.blank
     private var calendars: [String: DayCalendar] = [:]
     private var jobs: [String: JobSpec] = [:]
@@ -117,7 +116,7 @@ package struct ManifestCheck {
         if hidesField || hidesUUID { withHiddenSecrets.append(manifest.title) }
         if hidesUUID { spec = PingUUID.withDummyUUID(spec) }
         spec = try kind.checked(spec, zones: zones, at: "#/spec")
-        specs[manifest.title] = spec
+        validSpecsByTitle[manifest.title] = spec
         let references = kind.references(in: spec)
         recordExternal(references, of: manifest)
         switch kind {
@@ -130,7 +129,7 @@ package struct ManifestCheck {
         case .pool, .secret, .template, .policy: break
         }
         for reference in references where reference.kind == .channel {
-            if let error = specs[reference.title].flatMap(reference.errorInRecipients) {
+            if let error = validSpecsByTitle[reference.title].flatMap(reference.errorInRecipients) {
                 throw .invalid(.relaying(error), at: "#/spec")
             }
         }
@@ -155,8 +154,8 @@ package struct ManifestCheck {
     private mutating func check(job name: String, _ value: Value) throws(Problem) {
         let spec = try JobSpec(checking: value, zones: zones, at: "#/spec")
         jobs[name] = spec
-        // Go on only if the job uses calendars and all of them have valid manifests.
-        guard spec.rules.calendar?.names.allSatisfy(calendars.keys.contains) == true else { return }
+        guard let used = spec.rules.calendar?.names else { return }
+        guard used.allSatisfy(calendars.keys.contains) else { return }
         let errors = CalendarCheck.errors(of: spec, calendars: calendars, known: [], zones: zones)
         guard errors.isEmpty else { throw Problem(FieldErrors(errors)) }
     }

@@ -55,7 +55,8 @@ package struct TenantSpec: Equatable, Sendable {
             let isSetInSchedule =
                 name == JobSpec.name(of: \.timeZone)
                 && spec.text(JobSpec.scheduleField).contains("TZ=")
-            if !isSetInSchedule, old == nil || old?[name] != nil { fields[name] = value }
+            let wasOmitted = old != nil && old?[name] == nil
+            if !isSetInSchedule, !wasOmitted { fields[name] = value }
         }
         return .object(fields)
     }

@@ -131,8 +131,6 @@ package struct Eligibility: Equatable, Sendable {
         /// The Kubernetes cluster that a node must reach, if the task is a Pod.
         let cluster: String?
 
-        fileprivate var isZoned: Bool { zone != nil }
-
         package init(of spec: JobSpec, in tenant: String = ObjectKey.defaultTenant) {
             let need = WorkerRequirement(of: spec.task, in: tenant)
             self.tenant = tenant
@@ -148,14 +146,14 @@ package struct Eligibility: Equatable, Sendable {
 
         /// Whether `node` serves the job's tenant, and its selector and route allow that node.
         package func allows(_ node: Candidate) -> Bool {
-            unmetTerm(of: node) == nil && pinnedNode.isNil(or: node.name)
-                && tenant.map { node.servedTenants.contains($0) } != false
+            guard unmetTerm(of: node) == nil, pinnedNode.isNil(or: node.name) else { return false }
+            guard let tenant else { return true }
+            return node.servedTenants.contains(tenant)
         }
 
         fileprivate func missingWorker(at node: Candidate) -> Ineligibility? {
             guard let app else { return nil }
-            // A node without workers counts as older than build 0.
-            guard (app.build(in: node.tags) ?? -1) < build else { return nil }
+            if let nodeBuild = app.build(in: node.tags), nodeBuild >= build { return nil }
             return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
         }
 
@@ -174,7 +172,7 @@ package struct Eligibility: Equatable, Sendable {
     /// - Complexity: O(members · log members).
     package init(of requirements: Requirements, among members: [Candidate]) {
         eligible = members.sorted { $0.name < $1.name }
-        let release = requirements.isZoned ? Self.commonRelease(of: eligible) : nil
+        let release = requirements.zone == nil ? nil : Self.commonRelease(of: eligible)
         if let tenant = requirements.tenant {
             exclude { $0.servedTenants.contains(tenant) ? nil : .tenant(tenant) }
         }
@@ -198,7 +196,7 @@ package struct Eligibility: Equatable, Sendable {
         exclude(requirements.missingWorker)
         excludeUnlessAll { $0.isClockSkewed ? .clock($0.clockOffset) : nil }
         excludeUnlessAll { $0.isStale ? .stale : nil }
-        guard requirements.isZoned else { return }
+        guard requirements.zone != nil else { return }
         let reporting = eligible.filter { $0.zoneData != nil }
         // The most common release among all members is chosen, unless no eligible node has it.
         let isReleaseEligible = reporting.contains { $0.zoneData == release }

@@ -44,17 +44,15 @@ package struct CredentialURL: Equatable, Sendable {
         let knownQueryStart = rest.indices.first {
             rest[$0] == "?".byte && known.contains(rest[$0...].dropFirst().upTo("=").text)
         }
-        // `end` is the `@` that ends the credentials: the last one before a query of known options.
-        var end = rest[..<(knownQueryStart ?? rest.endIndex)].lastIndex(of: "@".byte)
-        // By RFC 3986 the credentials would end within the authority, at `strictEnd`.
+        // The credentials end at the last `@` before a query of known options.
+        let lastAt = rest[..<(knownQueryStart ?? rest.endIndex)].lastIndex(of: "@".byte)
+        let mayHavePassword = lastAt.map { rest[..<$0].contains(":".byte) } ?? false
+        // By RFC 3986 they would end within the authority.
         let authority = rest.upTo("/?#")
-        let strictEnd = authority.lastIndex(of: "@".byte)
-        let mayHavePassword = end.map { rest[..<$0].contains(":".byte) } ?? false
-        let isStrict =
-            hasFreePath
-            && Self.areHosts(authority[(strictEnd.map { $0 + 1 } ?? rest.startIndex)...])
-        isAmbiguous = isStrict && end != strictEnd && mayHavePassword
-        if isStrict { end = strictEnd }
+        let atInAuthority = authority.lastIndex(of: "@".byte)
+        let followsRFC = hasFreePath && Self.areHosts(authority.after(atInAuthority))
+        isAmbiguous = followsRFC && lastAt != atInAuthority && mayHavePassword
+        let end = followsRFC ? atInAuthority : lastAt
         credentials = end.map { rest[...$0].text } ?? ""
         if let end {
             let name = rest[..<end].upTo(":")
@@ -63,7 +61,7 @@ package struct CredentialURL: Equatable, Sendable {
                 password = PercentCoding.decode(rest[(name.endIndex + 1)..<end].text)
             }
         }
-        let location = rest[(end.map { $0 + 1 } ?? rest.startIndex)...].upTo("?")
+        let location = rest.after(end).upTo("?")
         let server = location.upTo(hasFreePath ? "/#" : "/")
         hosts = server.text
         path = location[server.endIndex...].text
@@ -133,6 +131,12 @@ extension String {
 
 extension ArraySlice<UInt8> {
     fileprivate var text: String { String(decoding: self, as: UTF8.self) }
+
+    /// The bytes after the position `delimiter`, or all of them if it is `nil`.
+    fileprivate func after(_ delimiter: Int?) -> Self {
+        guard let delimiter else { return self }
+        return self[(delimiter + 1)...]
+    }
 
     /// The bytes before the first of `delimiters`.
     fileprivate func upTo(_ delimiters: String) -> Self { prefix { !delimiters.utf8.contains($0) } }

@@ -95,11 +95,9 @@ struct ShellStatement {
                 awaitedClosers.removeLast()
             } else if character == "(" {
                 // Only `$(`, `=(` and nested ones join words; others open a subshell or are text.
-                if awaitedClosers.last != "'",
-                    previous == "$" || previous == "=" || awaitedClosers.last == ")"
-                {
-                    awaitedClosers.append(")")
-                }
+                let joinsWords = previous == "$" || previous == "=" || awaitedClosers.last == ")"
+                let isSingleQuoted = awaitedClosers.last == "'"
+                if joinsWords, !isSingleQuoted { awaitedClosers.append(")") }
             } else if let closer = closers[character], awaitedClosers.last.isNil(or: ")") {
                 awaitedClosers.append(closer)
             }

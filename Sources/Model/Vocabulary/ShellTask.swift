@@ -23,12 +23,13 @@ package struct ShellTask: Hashable, ProcessTask {
 
     /// The placeholder for the home folder of the task's user, which only the node can resolve.
     package static let home = "~"
+    package static let defaultShell = "/bin/sh"
 
     package var form: Form
     /// The files placed in the run's folder besides the script, sorted by name.
     package var files: [TaskFile] = []
     /// The shell that runs a command line; unused for a program or script.
-    package var shell = "/bin/sh"
+    package var shell = defaultShell
     /// The working directory or ``home``; with `nil`, the run's folder if any, or else the node's.
     package var directory: String?
     package var environment: [String: String] = [:]
@@ -83,8 +84,7 @@ package struct ShellTask: Hashable, ProcessTask {
     /// The task as it is run: a command's `#!` line is honored unless the task sets `shell`.
     package var effective: Self {
         // `shell` must be the default, and `#!` must name another absolute path, without a CR.
-        guard let pasted = inlineScript, shell == Self(command: "").shell,
-            pasted.interpreter != [shell],
+        guard let pasted = inlineScript, shell == Self.defaultShell, pasted.interpreter != [shell],
             pasted.interpreter.first?.hasPrefix("/") == true,
             !pasted.interpreter.joined().contains("\r")
         else { return self }

@@ -42,15 +42,11 @@ package struct VariableUses: Sendable {
                 let name = String(decoding: word, as: UTF8.self)
                 words.insert(name)
                 let after = rest.dropFirst(word.count)
-                if !after.starts(with: "=".utf8) || after.starts(with: "==".utf8) {
-                    mentioned.insert(name)
-                }
+                let isAssigned = after.starts(with: "=".utf8) && !after.starts(with: "==".utf8)
+                if !isAssigned { mentioned.insert(name) }
+                let gap = bytes[previous.end..<position]
                 if isInArithmetic || Self.beginsExpansion(bytes[..<position])
-                    || Self.isLookedUp(
-                        name,
-                        by: previous.word,
-                        over: bytes[previous.end..<position]
-                    )
+                    || Self.isLookedUp(name, by: previous.word, over: gap)
                 {
                     expanded.insert(name)
                 }

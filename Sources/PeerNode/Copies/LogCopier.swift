@@ -206,7 +206,7 @@ final class LogCopier: Sendable {
                 return false
             }
             guard response.status == 200 else { break }
-            record(nil, neighbour)
+            logChange(of: neighbour, failure: nil)
             pending.withLock { for log in batch { $0.copies[log.run] = nil } }
         }
         return true
@@ -251,10 +251,10 @@ final class LogCopier: Sendable {
             guard let reply = await post(body, at: path, to: neighbour) else { return false }
             let value = reply.status == 200 ? JSON.parseIfValid(reply.body) : nil
             guard let end = value?["end"]?.integer, end >= 0 else {
-                record("HTTP \(reply.status)", neighbour)
+                logChange(of: neighbour, failure: "HTTP \(reply.status)")
                 break
             }
-            record(nil, neighbour)
+            logChange(of: neighbour, failure: nil)
             let isDone = page.isComplete && end >= page.end
             pending.withLock {
                 if isDone { $0.copies[run] = nil } else { $0.copies[run]?.offset = end }
@@ -274,12 +274,12 @@ final class LogCopier: Sendable {
         let response = await ifSuccessful {
             try await client.send("POST", path, to: address, body: body, within: .seconds(5))
         }
-        if response == nil { record("nothing", neighbour) }
+        if response == nil { logChange(of: neighbour, failure: "nothing") }
         return response
     }
 
     /// Logs when a neighbour begins to fail or accepts copies again; a `nil` failure is a success.
-    private func record(_ failure: String?, _ neighbour: Neighbour) {
+    private func logChange(of neighbour: Neighbour, failure: String?) {
         let fails = failure != nil
         guard isFailing.withLock({ exchange(&$0, with: fails) }) != fails else { return }
         if let failure {

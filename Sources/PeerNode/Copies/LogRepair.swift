@@ -80,7 +80,8 @@ struct LogRepair: Sendable {
             // The disk is needed if it has other nodes' logs, or own logs that would be deleted.
             var isNeeded = origins.contains { $0 != holder.name }
             if !isNeeded, !keepsDisk {
-                isNeeded = await ifAvailable { try await holder.own.heldLogs().isEmpty } == false
+                let ownLogs = await ifAvailable { try await holder.own.heldLogs() } ?? []
+                isNeeded = !ownLogs.isEmpty
             }
             return isNeeded ? "no other node is running, so keep this node's disk" : nil
         }

@@ -10,11 +10,10 @@ extension JobSpec {
         if let ping = task.pingTask, ping.uuid == nil {
             return [Reasons.warnings.pingWithoutUUID()]
         }
-        let templates = inputTemplates
-        let jsonWarnings = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
-            .flatMap { found in
-                found.template.jsonPlaceholders.compactMap { warning($0, found.field) }
-            }
+        let inJSON = inputTemplates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
+        let jsonWarnings = inJSON.flatMap { found in
+            found.template.jsonPlaceholders.compactMap { jsonWarning($0, in: found.field) }
+        }
         let nameWarnings = dataWithBraces.flatMap { found -> [Reason] in
             let unfilled = fills(found.template) ? [] : found.template.names
             return unfilled.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
@@ -110,8 +109,8 @@ extension JobSpec {
     }
 
     /// Returns a warning if the placeholder's value could break the JSON around it.
-    private func warning(_ placeholder: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
-        let name = placeholder.name
+    private func jsonWarning(_ use: TaskTemplate.JSONPlaceholder, in field: String) -> Reason? {
+        let name = use.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
         let isFreeText =
             parameter.map { [.text, .multiline].contains($0.kind) && $0.choices.isEmpty } ?? false
@@ -119,24 +118,23 @@ extension JobSpec {
         let isExternal =
             name.hasPrefix(InputName.resultPrefix)
             || RunVariable(rawValue: name)?.isTimerVariable == true
-        // The samples are spellings of numbers that JSON does not allow.
-        if let parameter, parameter.kind == .number, parameter.choices.isEmpty,
-            !placeholder.isInString,
-            parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])
+        let numbersInvalidInJSON = ["007", "07.50", "+1", ".5", "1."]
+        if let parameter, parameter.kind == .number, parameter.choices.isEmpty, !use.isInString,
+            parameter.patternAdmits(anyOf: numbersInvalidInJSON)
         {
             return Reasons.warnings.numberInJSON(field, name, "-?(0|[1-9][0-9]*)([.][0-9]+)?")
         }
         guard isFreeText || isExternal else { return nil }
-        if placeholder.isInString {
-            return placeholder.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
+        if use.isInString {
+            return use.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
         }
         // Outside a string, free text is risky if it can be a bare word or add JSON members.
-        if isFreeText {
-            return parameter?.patternAdmits(anyOf: ["a", "1,2", #"1,"a":2"#, #""a","b""#]) == true
-                ? Reasons.warnings.textInJSON(field, name, escaped) : nil
+        if isFreeText, let parameter {
+            let isRisky = parameter.patternAdmits(anyOf: ["a", "1,2", #"1,"a":2"#, #""a","b""#])
+            return isRisky ? Reasons.warnings.textInJSON(field, name, escaped) : nil
         }
         // A timer's payload was checked to be one JSON value. A webhook's body may be any text.
-        if name == InputName.payload, hook == nil, !placeholder.isEscaped { return nil }
+        if name == InputName.payload, hook == nil, !use.isEscaped { return nil }
         return Reasons.warnings.valueInJSON(field, name, escaped)
     }
 }
@@ -144,8 +142,8 @@ extension JobSpec {
 extension JobParameter {
     /// Whether one of `samples` matches the parameter's pattern, or there is no pattern.
     fileprivate func patternAdmits(anyOf samples: [String]) -> Bool {
-        let text = modified(Self()) { $0.pattern = pattern }  // Has no other constraint.
-        return samples.contains { text.advice(on: $0) == nil }
+        let patternOnly = modified(Self()) { $0.pattern = pattern }
+        return samples.contains { patternOnly.advice(on: $0) == nil }
     }
 }
 

@@ -57,9 +57,9 @@ package enum OutlineCodec {
         to outline: inout [UInt8]
     ) -> Bool {
         var spec = Array("{".utf8)
-        var worker: [UInt8] = []
         var kind = TaskKind.shell  // Stands for every task but a container, a Pod or a worker.
         var stub = placeholderCommand
+        var workerStub: [UInt8] = []  // Stays empty unless the task is a worker.
         let isValid = scanner.forEachField { key, scanner in
             if key == TaskKind.container.rawValue {
                 kind = .container
@@ -78,11 +78,11 @@ package enum OutlineCodec {
                 return isPodValid
             }
             if key == TaskKind.worker.rawValue {
-                worker = Array("{".utf8)
+                workerStub = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
                     // An unknown field is kept, so that decoding the outline reports it.
-                    if workerFields[key] != false { append(key, body[value], to: &worker) }
+                    if workerFields[key] ?? true { append(key, body[value], to: &workerStub) }
                     return true
                 }
             }
@@ -91,10 +91,10 @@ package enum OutlineCodec {
             return true
         }
         // A spec without a task would be invalid.
-        if worker.isEmpty {
+        if workerStub.isEmpty {
             append(kind.rawValue, stub[...], to: &spec)
         } else {
-            append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
+            append(TaskKind.worker.rawValue, workerStub[...] + "}".utf8, to: &spec)
         }
         spec.append(UInt8(ascii: "}"))
         append(specName, spec[...], to: &outline)
@@ -144,7 +144,9 @@ struct FieldScanner {
         guard accept("{") else { return false }
         if accept("}") { return true }
         while true {
-            guard let key = string(), accept(":"), visit(key, &self) else { return false }
+            guard let key = keyWithoutEscapes(), accept(":"), visit(key, &self) else {
+                return false
+            }
             if accept("}") { return true }
             guard accept(",") else { return false }
         }
@@ -177,8 +179,7 @@ struct FieldScanner {
         return nil
     }
 
-    /// A key without escapes.
-    private mutating func string() -> String? {
+    private mutating func keyWithoutEscapes() -> String? {
         let start = position
         guard position < bytes.endIndex, bytes[position] == UInt8(ascii: "\""), skipString() else {
             return nil

@@ -68,17 +68,16 @@ enum ScheduleCheck {
         let bounds = spec.rules.bounds
         guard !bounds.isUnbounded, let text = spec.schedule else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
-        // Use the first text that parses. The times of a schedule with `H` or a calendar shift
-        // are not known here, so `@every 1s` stands in for it and only the bounds are checked.
-        let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
-        let schedule = texts.compactMap { text in
+        func parsed(_ text: String) -> Schedule? {
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
-        }.first
+        }
+        // The times of a schedule with `H` (which does not parse without a seed) or a calendar
+        // shift are not known here, so `@every 1s` stands in and only the bounds are checked.
+        let exact = spec.rules.calendar?.shift == nil ? parsed(text) : nil
+        guard let schedule = exact ?? parsed("@every 1s") else { return }
         // The time from which an interval counts (its anchor) is chosen later, so try both.
         let anchored = modified(bounds) { $0.anchor = bounds.anchor ?? .firstDay }
-        if let schedule,
-            [bounds, anchored].allSatisfy({ schedule.within($0).next(after: .epoch) == nil })
-        {
+        if [bounds, anchored].allSatisfy({ schedule.within($0).next(after: .epoch) == nil }) {
             location.report(Reasons.jobs.boundsEmpty())
         }
     }

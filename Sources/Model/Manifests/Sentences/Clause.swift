@@ -69,20 +69,17 @@ struct Clause {
         return namesTimes && namesDatesAlike && except == nil && !skipsPeriods && !mayShareWindow
     }
 
-    private var namesDays: Bool { days != nil || period != nil || months != nil || except != nil }
+    private var restrictsDays: Bool { days != nil || months != nil || except != nil }
+    private var namesDays: Bool { restrictsDays || period != nil }
     /// Whether the clause leaves out whole days, weeks or months, as in "every 2 weeks".
     private var skipsPeriods: Bool { period.map { $0.count > 1 || $0.unit == .quarter } == true }
-    private var isEveryDay: Bool {
-        days == nil && months == nil && except == nil
-            && (period == nil || period == .init(unit: .day))
-    }
+    private var isEveryDay: Bool { !restrictsDays && period.isNil(or: Phrase.Every(unit: .day)) }
 
     /// Returns one cron line, or several if the clause's hours have different minutes.
     func cronLines() throws(ParseError) -> [String] {
         // A bare repetition that cron fields cannot express, such as 7 minutes, becomes `@every`.
-        if times == nil, window == nil, minutesPast == nil, days == nil, months == nil,
-            except == nil
-        {
+        let hasTimeOfDay = times != nil || window != nil || minutesPast != nil
+        if !hasTimeOfDay, !restrictsDays {
             if let interval, period == nil, Self.step(of: interval) == nil {
                 return ["@every \(interval.count)\(interval.unit.rawValue.prefix(1))"]
             }
@@ -128,7 +125,8 @@ struct Clause {
     private static func step(of interval: Phrase.Every) -> String? {
         let size = interval.unit == .hour ? 24 : 60
         guard size.isMultiple(of: interval.count) else { return nil }
-        return interval.count == 1 ? "*" : interval.count == size ? "0" : "*/\(interval.count)"
+        if interval.count == 1 { return "*" }
+        return interval.count == size ? "0" : "*/\(interval.count)"
     }
 
     /// The minute and hour fields; hours with the same minutes share a line.
@@ -158,7 +156,7 @@ struct Clause {
         let months = try chosenMonths(for: days).subtracting(except?.months ?? [])
         let excluded = except?.weekdays ?? []
         let month = months.count == 12 ? "*" : Self.list(months)
-        let cycle = period.flatMap { $0.count > 1 ? " every \($0.count) \($0.unit)s" : nil } ?? ""
+        let suffix = period.flatMap { $0.count > 1 ? " every \($0.count) \($0.unit)s" : nil } ?? ""
         guard !months.isEmpty else { throw .unclearDays }
         switch days {
         case .weekdays(let named) where !named.isSubset(of: excluded):
@@ -166,11 +164,11 @@ struct Clause {
             // A user who names Sunday and Monday without Saturday may start the week on Sunday.
             if skipsPeriods, kept.isSuperset(of: [7, 1]), !kept.contains(6) { throw .unclearDays }
             let names = Self.list(kept) { SentenceWords.weekdays[$0 - 1].prefix(3).uppercased() }
-            return "* \(month) \(kept.count == 7 ? "*" : names)\(cycle)"
+            return "* \(month) \(kept.count == 7 ? "*" : names)\(suffix)"
         case .dates(let dates) where excluded.isEmpty:
-            return "\(dates.joined(separator: ",")) \(month) *\(cycle)"
+            return "\(dates.joined(separator: ",")) \(month) *\(suffix)"
         case .weekdaysOfMonth(let named) where excluded.isEmpty:
-            return "* \(month) \(named.joined(separator: ","))\(cycle)"
+            return "* \(month) \(named.joined(separator: ","))\(suffix)"
         case .weekdays, .dates, .weekdaysOfMonth: throw .unclearDays
         }
     }
@@ -221,8 +219,8 @@ struct Clause {
         return all.filter { !all.contains($0 - 1) }.sorted().map { first in
             var last = first
             while all.contains(last + 1) { last += 1 }
-            return last == first
-                ? name(first) : name(first) + (last > first + 1 ? "-" : ",") + name(last)
+            if last == first { return name(first) }
+            return name(first) + (last > first + 1 ? "-" : ",") + name(last)
         }.joined(separator: ",")
     }
 }

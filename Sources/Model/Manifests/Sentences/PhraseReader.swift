@@ -47,7 +47,7 @@ extension SentenceWords {
         guard !["on", "in", "from", "between"].contains(next),
             !rest.contains(where: Self.months.contains)
         else { return nil }
-        return weekdays(takesEvery: false).map {
+        return weekdays(allowsWordEvery: false).map {
             [.every(.init(count: 2, unit: .week)), .days(.weekdays($0))]
         }
     }
@@ -58,10 +58,9 @@ extension SentenceWords {
             return nil
         }
         let count = accept("other") ? 2 : number(in: 1...99_999_999)
-        // Before any other word, "second" is an ordinal number.
         if accept("second") {
-            return count != nil || ["", "on"].contains(next)
-                ? [.every(.init(count: count ?? 1, unit: .second))] : nil
+            let isOrdinal = count == nil && !rest.isEmpty && next != "on"
+            return isOrdinal ? nil : [.every(.init(count: count ?? 1, unit: .second))]
         }
         guard let unit = take(Phrase.Every.Unit.init) else { return nil }
         return [.every(.init(count: count ?? 1, unit: unit))]
@@ -85,19 +84,18 @@ extension SentenceWords {
     /// Parses phrases such as "in June", "on March 15" and "15 March".
     fileprivate mutating func monthsAndDay() -> [Phrase]? {
         accept("on")
-        let before = number(in: 1...31)
+        let dateBeforeMonth = number(in: 1...31)
         guard let months = months() else { return nil }
-        let date =
-            before
-            ?? attempt { words in
-                words.number(in: 1...31).flatMap {
-                    ["", "at", ",", "every"].contains(words.next) ? $0 : nil
-                }
-            }
+        let date = dateBeforeMonth ?? attempt { $0.dateAfterMonth() }
         // Refuse "December 20-23", whose numbers would otherwise be read as hours.
         let after = Array(rest.drop(while: ["from", "between", ","].contains).prefix(2))
         if after.count == 2, Int(after[0]) != nil, ["to", "and"].contains(after[1]) { return nil }
         return [.months(months)] + (date.map { [.days(.dates(["\($0)"]))] } ?? [])
+    }
+
+    private mutating func dateAfterMonth() -> Int? {
+        guard let date = number(in: 1...31) else { return nil }
+        return rest.isEmpty || ["at", ",", "every"].contains(next) ? date : nil
     }
 
     /// Parses "the 1st and 15th", "the last weekday" or "the first and third Monday".
@@ -152,9 +150,9 @@ extension SentenceWords {
         }
     }
 
-    private mutating func weekdays(takesEvery: Bool = true) -> Set<Int>? {
+    private mutating func weekdays(allowsWordEvery: Bool = true) -> Set<Int>? {
         list { words in
-            if takesEvery { words.accept("on every", "every") }
+            if allowsWordEvery { words.accept("on every", "every") }
             words.accept("/", "on the", "at the", "on", "at", "in the", "the")
             if words.accept("weekday") { return Array(1...5) }
             return words.accept("weekend") ? [6, 7] : words.range(of: Self.weekdays)
@@ -228,8 +226,9 @@ extension SentenceWords {
         var isMarkedAsMinutes = accept("minute")
         let minutes = list(needsSeparator: true) { words -> [Int]? in
             isMarkedAsMinutes = isMarkedAsMinutes || words.next.hasPrefix(":")
-            return words.take { ["half": 30, "quarter": 15][$0] ?? Int($0.trimmingPrefix(":")) }.map
-            { [$0] }
+            let fractions = ["half": 30, "quarter": 15]
+            let minute = words.take { fractions[$0] ?? Int($0.trimmingPrefix(":")) }
+            return minute.map { [$0] }
         }
         guard let minutes, minutes.allSatisfy({ $0 < 60 }),
             accept("minute past", "past") || isMarkedAsMinutes
@@ -254,12 +253,13 @@ extension SentenceWords {
         if accept("midnight") {
             return ClockTime(hour: 12, minute: 0, half: half == nil ? .am : .night)
         }
-        guard let parts = take({ $0.split(separator: ":", omittingEmptySubsequences: false) }),
-            parts.count == 1 || (parts.count == 2 && parts[1].count == 2), parts[0].count <= 2,
-            let hour = Int(parts[0]), hour < 24, let minute = parts.count == 1 ? 0 : Int(parts[1]),
-            minute < 60,
-            !["st", "nd", "rd", "th"].contains(next)
+        guard let parts = take({ $0.split(separator: ":", omittingEmptySubsequences: false) })
         else { return nil }
+        let hasMinutes = parts.count == 2 && parts[1].count == 2
+        let isOrdinal = ["st", "nd", "rd", "th"].contains(next)
+        guard parts.count == 1 || hasMinutes, parts[0].count <= 2, !isOrdinal else { return nil }
+        guard let hour = Int(parts[0]), hour < 24 else { return nil }
+        guard let minute = Int(hasMinutes ? parts[1] : "0"), minute < 60 else { return nil }
         let own = partOfDay()
         var time = ClockTime(
             hour: hour,
@@ -269,8 +269,8 @@ extension SentenceWords {
         )
         // A time before 5am, as in "every night at 2am", is past midnight and so keeps `night`.
         if own == .am, half == .night, hour % 12 < 5 { time.half = .night }
-        guard mayBeBare || parts.count == 2 || time.half != nil, time.half != .am || hour <= 12
-        else { return nil }
-        return time
+        if time.half == .am, hour > 12 { return nil }
+        let isBare = !hasMinutes && time.half == nil
+        return isBare && !mayBeBare ? nil : time
     }
 }

@@ -151,8 +151,10 @@ struct SentenceWords {
         }
         .replacing("两", with: "二").replacing("每半小时", with: "每30分钟")
         .replacing(/(?:([一二三四五六七八九])?(十))?([一二三四五六七八九])?([点号分秒]|个?小时)/) { match in
-            let number = (match.2 == nil ? 0 : (value(match.1) ?? 1) * 10) + (value(match.3) ?? 0)
-            return number == 0 ? String(match.0) : " \(number)\(match.4)"
+            let (whole, tensDigit, tenSign, onesDigit, unit) = match.output
+            let tens = tenSign == nil ? 0 : value(tensDigit) ?? 1
+            let number = tens * 10 + (value(onesDigit) ?? 0)
+            return number == 0 ? String(whole) : " \(number)\(unit)"
         }
         .replacing("每日", with: "每天")
         .replacing(/(每 *)?([0-9]+) *月/) { match in
@@ -167,10 +169,10 @@ struct SentenceWords {
             let digits = minute == "半" ? "30" : "00".dropFirst(minute.count) + minute
             // In Chinese the part of the day precedes its time. If the first time has none, it gets
             // a leading zero, so that a later time's "pm" is not applied to it as well.
-            let isFirst =
+            let needsZero =
                 half == nil && hour.count == 1
                 && !match.0.base[..<match.range.lowerBound].contains(where: "点：:".contains)
-            return " \(isFirst ? "0" : "")\(hour):\(digits) \(half.flatMap { halves[$0] } ?? "") "
+            return " \(needsZero ? "0" : "")\(hour):\(digits) \(half.flatMap { halves[$0] } ?? "") "
         }
         return chinese.reduce(text) { $0.replacing($1.key, with: " \($1.value) ") }
     }

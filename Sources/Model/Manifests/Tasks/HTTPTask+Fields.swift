@@ -322,14 +322,12 @@ extension Format<ClosedRange<Int>> {
         let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
         let advice = #"\#(codes), or a range such as "200-299""#
         return Self(.oneOf([.integer(all), range]), advice: advice) { value in
-            let ends =
-                value.integer.map { [Int($0)] }
-                ?? value.string?.split(separator: "-", omittingEmptySubsequences: false)
-                .compactMap { Int($0) } ?? []
-            guard let low = ends.first, let high = ends.last, low <= high, all.contains(low),
-                all.contains(high), value.integer != nil || ends.count == 2
-            else { return nil }
-            return low...high
+            if let code = value.integer.map({ Int($0) }) {
+                return all.contains(code) ? code...code : nil
+            }
+            let ends = (value.string ?? "").split(separator: "-").compactMap { Int($0) }
+            guard ends.count == 2, ends.allSatisfy({ all.contains($0) }) else { return nil }
+            return ends[0] <= ends[1] ? ends[0]...ends[1] : nil
         } write: {
             $0.count == 1 ? .of($0.lowerBound) : .string("\($0.lowerBound)-\($0.upperBound)")
         }

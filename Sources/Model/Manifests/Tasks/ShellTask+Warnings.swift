@@ -112,7 +112,7 @@ extension ShellTask {
         if let space = code.unicodeScalars.first(where: \.isLookalikeSpace) {
             warnings.append(Reasons.warnings.lookalikeSpace(String(space).escapingInvisibles))
         }
-        if executable == Self(command: "").shell, code.contains("[[ ") {
+        if executable == Self.defaultShell, code.contains("[[ ") {
             warnings.append(Reasons.warnings.bracketsNeedBash())
         }
         if !options.contains("pipefail"), code.replacing("||", with: "").contains("|") {
@@ -130,17 +130,17 @@ extension ShellTask {
     /// `text` without its comments, quoted parts and escaped characters.
     private static func code(in text: String) -> String {
         var code = ""
-        var closer: Character?
+        var openQuote: Character?
         var rest = text[...]
         while let character = rest.popFirst() {
-            if character == "\\", closer != "'" {
+            if character == "\\", openQuote != "'" {
                 rest = rest.dropFirst()
-            } else if closer != nil {
-                if character == closer { closer = nil }
-            } else if character == "#", code.last?.isWhitespace != false {
+            } else if openQuote != nil {
+                if character == openQuote { openQuote = nil }
+            } else if character == "#", code.last?.isWhitespace ?? true {
                 rest = rest.drop { $0 != "\n" }
             } else {
-                if "'\"".contains(character) { closer = character }
+                if "'\"".contains(character) { openQuote = character }
                 code.append(character)
             }
         }

@@ -132,7 +132,7 @@ extension String {
     /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
         // Only timer variables are parsed as placeholders, so any placeholder is one of them.
-        TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain
-            == false
+        let parsed = TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }
+        return parsed?.isPlain == false
     }
 }
