@@ -117,14 +117,16 @@ extension NodeContext {
             return [.warn(.replica, error.problem.reason, fix: "rota doctor --local")]
         }
         let (host, keyFile) = (settings.host, settings.member.keyFile)
-        // The closure says whether the user named `$0` can read the key.
-        return rule.gaps(among: active, on: host, taskUser: host.taskUser ?? HostUser.own.name) {
-            guard let user = ifSuccessful({ [name = $0] in try HostUser.named(name) }) else {
-                return $0 == HostUser.own.name
+        func canReadKey(_ userName: String) -> Bool {
+            guard let user = ifSuccessful({ try HostUser.named(userName) }) else {
+                return userName == HostUser.own.name
             }
             // The node's own user can also read the keys in its data folder.
             return [0, HostUser.ownID].contains(user.userID) || keyFile.map(user.mayRead) == true
-        }.map { $0.warning(about: host.ruleFile, advice: rule.advice?.asReason) }
+        }
+        let taskUser = host.taskUser ?? HostUser.own.name
+        return rule.gaps(among: active, on: host, taskUser: taskUser, readsKey: canReadKey)
+            .map { $0.warning(about: host.ruleFile, advice: rule.advice?.asReason) }
     }
 
     /// Reports when the tokens and certificates for Kubernetes expire, and fails shortly before.

@@ -60,7 +60,6 @@ extension NodeContext {
         }
     }
 
-    /// Logs the warnings from the store's health check.
     func checkStoreHealth() async {
         await monitor.loop(.storeHealth, every: .seconds(60), startsAtOnce: true) {
             for warning in try await store.examine() {

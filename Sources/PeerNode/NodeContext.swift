@@ -15,7 +15,6 @@ internal import Runner
 internal import Vocabulary
 internal import Operations
 
-/// Everything a node consists of.
 struct NodeContext: Sendable {
     let settings: NodeSettings
     let log: DaemonLog

@@ -65,8 +65,8 @@ struct RepairPass {
         let peers = candidates.alive.filter { $0.name != repair.holder.name }
         guard !peers.isEmpty || purpose == .handOver else { return outcome }
         // A holder that is no longer a candidate does not count, since readers may not ask it.
-        // Two peers are wanted, or one if this node is stopping or is itself a candidate.
-        let wanted = purpose == .handOver || peers.count < candidates.alive.count ? 1 : 2
+        let isThisNodeCandidate = peers.count < candidates.alive.count
+        let wanted = (purpose == .handOver || isThisNodeCandidate) ? 1 : 2
         for (file, logs) in try await repair.holder.logs(of: origin) {
             var rest = logs[...]
             while !rest.isEmpty {
@@ -145,20 +145,23 @@ struct RepairPass {
         let runs = logs.map { Value.string($0.run.text) }
         let pass = self
         var answers: [NodeName: Holdings] = [:]
-        await withTaskGroup(of: (NodeName, Holdings?, failure: PeerError).self) { group in
+        await withTaskGroup(of: (NodeName, Result<Holdings, PeerError>).self) { group in
             for peer in peers where excluded[peer.name] == nil {
                 group.addTask {
                     do throws(PeerError) {
                         let answer = try await pass.post(runs, at: LogHolder.surveyPath, to: peer)
-                        // This is reported only if `Holdings(answer)` is `nil`.
-                        let invalid = PeerError(why: "\(peer.name) sent an invalid answer")
-                        return (peer.name, Holdings(answer), invalid)
-                    } catch { return (peer.name, nil, error) }
+                        guard let holdings = Holdings(answer) else {
+                            throw PeerError(why: "\(peer.name) sent an invalid answer")
+                        }
+                        return (peer.name, .success(holdings))
+                    } catch { return (peer.name, .failure(error)) }
                 }
             }
-            for await (name, holdings, failure) in group {
-                if let holdings { answers[name] = holdings } else { excluded[name] = failure.why }
-                if failure.isUnsupported { unsupported.insert(name) }
+            for await (name, result) in group {
+                do throws(PeerError) { answers[name] = try result.get() } catch {
+                    excluded[name] = error.why
+                    if error.isUnsupported { unsupported.insert(name) }
+                }
             }
         }
         return peers.compactMap { peer in answers[peer.name].map { (peer.name, $0) } }

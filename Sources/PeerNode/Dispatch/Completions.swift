@@ -162,24 +162,24 @@ package actor Completions: EventLoopActor {
         in lane: Lane,
         after outcomes: [Result<Void, StoreError>]
     ) -> StoreError? {
-        // `lane` differs from `item.lane` only if the item already has a lane of its own.
         var kept: [Item] = []
-        var lasting: StoreError?
+        var blockingError: StoreError?
         for case (var item, .failure(let error)) in zip(batch, outcomes) {
+            let hasOwnLane = lane != item.lane
             if case .tooLarge = error, !item.completion.results.isEmpty {
                 log.warning("finish.results-dropped", ["run": item.completion.run.text])
                 item.dropResults()
                 kept.append(item)
-            } else if error.isCausedByContent, lane == item.lane {
+            } else if error.isCausedByContent, !hasOwnLane {
                 enqueue(item, in: .single(item.completion.run))  // Retry it in a lane of its own.
             } else {
                 kept.append(item)
-                lasting = error
-                if lane != item.lane { refusals[item.completion.run] = (item.job, error) }
+                blockingError = error
+                if hasOwnLane { refusals[item.completion.run] = (item.job, error) }
             }
         }
         lanes[lane]?.replaceSubrange(batch.indices, with: kept)
-        return lasting
+        return blockingError
     }
 
     /// Returns a lane's leading completions that share a session, or `nil` if the lane is empty.

@@ -149,14 +149,11 @@ extension DispatchMachine {
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             wake.map { now.monotonic + clock.duration(to: $0) },
         ]
+        guard let time = times.compactMap(\.self).min() else { return actions }
         // Request a wake-up unless one is already pending for that time or an earlier one.
-        if let time = times.compactMap(\.self).min(),
-            timers.alarm.map({ time < $0 || $0 <= now.monotonic }) ?? true
-        {
-            timers.alarm = time
-            actions.append(.timers(.wake(at: time)))
-        }
-        return actions
+        if let alarm = timers.alarm, alarm > now.monotonic, alarm <= time { return actions }
+        timers.alarm = time
+        return actions + [.timers(.wake(at: time))]
     }
 
     /// Divides the free slots of an app's workers, or of this node, evenly among their due jobs.
@@ -186,9 +183,12 @@ extension DispatchMachine {
             let capacity =
                 spare > 0
                 ? min(spare, scheduler.timerRoom(of: job, free: free, forTimers: forTimers)) : 0
-            let deadline = capacity > 0 ? batchDeadline(of: job, free: capacity, at: now) : nil
-            guard capacity > 0, deadline == nil else {
-                if let deadline { wake = min(deadline, wake ?? deadline) }
+            guard capacity > 0 else {
+                passedOver += 1
+                continue
+            }
+            if let deadline = batchDeadline(of: job, free: capacity, at: now) {
+                wake = min(deadline, wake ?? deadline)
                 passedOver += 1
                 continue
             }
@@ -197,10 +197,10 @@ extension DispatchMachine {
                 continue
             }
             let competingJobs = timers.queues.dueJobs.count(in: app) - passedOver
-            // With more due jobs than slots, each job claims a burst of timers instead of a share.
-            let share = competingJobs > spare ? timers.queues.burst(of: job) : spare / competingJobs
+            let hasMoreJobsThanSlots = competingJobs > spare
+            let share = hasMoreJobsThanSlots ? timers.queues.burst(of: job) : spare / competingJobs
             // The first claim for this node's own slots may wait, as may a burst that lacks slots.
-            let opensRound = competingJobs > spare && app == nil && actions.isEmpty
+            let opensRound = hasMoreJobsThanSlots && app == nil && actions.isEmpty
             let prefersToWait = share > spare || (opensRound && isRoundEarly(free: spare))
             if prefersToWait, let deadline = timers.queues.burstDeadline(at: now) {
                 wake = min(deadline, wake ?? deadline)
@@ -241,9 +241,8 @@ extension DispatchMachine {
 
     /// Whether a claim without a response may have won timers, which only this node can return.
     func hasUnconfirmedClaims(at now: Moment) -> Bool {
-        timers.unconfirmedClaims.last.map {
-            $0.at.duration(to: now.monotonic) < Self.unconfirmedClaimTimeout
-        } == true
+        guard let latest = timers.unconfirmedClaims.last else { return false }
+        return latest.at.duration(to: now.monotonic) < Self.unconfirmedClaimTimeout
     }
 
     /// Notes when each job's earliest waiting timer is due, and requests this node's audits.

@@ -403,14 +403,14 @@ package struct DispatchMachine: Sendable {
     ) -> [Action] {
         let queue = lanes[subrequest.lane] ?? []
         // The first claim is in flight, so only the last of the others may take more items.
-        let waiting = queue.dropFirst().last.flatMap {
-            (requests[$0]?.items.count ?? .max) < Self.laneBatch ? $0 : nil
+        let joinable = queue.dropFirst().last.flatMap { last -> RequestID? in
+            guard let waiting = requests[last] else { return nil }
+            return waiting.items.count < Self.laneBatch ? last : nil
         }
         let jobs = Set(subrequest.items.map(\.job))
-        guard let queued = scheduler.moveToLane(jobs, of: tenant, from: id, joining: waiting) else {
-            return []
-        }
-        guard waiting == nil else {
+        guard let queued = scheduler.moveToLane(jobs, of: tenant, from: id, joining: joinable)
+        else { return [] }
+        if joinable != nil {
             requests[queued]?.items += subrequest.items
             requests[queued]?.definitions?.merge(subrequest.definitions ?? [:]) { $1 }
             return []

@@ -252,7 +252,6 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         }
     }
 
-    /// Reads each job's cursor, the last scheduled time that any node has handled.
     private func readCursors(_ uids: [UID]) async {
         do throws(StoreError) {
             handle(.scheduler(.cursors(try await store.cursors(of: uids))))
@@ -288,7 +287,8 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
                 requested.formUnion(missing)
                 missing = survey.upstream.union(survey.downstream).subtracting(requested)
             }
-            if case let upstream = survey.upstream.sorted(), !upstream.isEmpty {
+            let upstream = survey.upstream.sorted()
+            if !upstream.isEmpty {
                 let runs = try await store.recentRuns(of: upstream, count: 1).runs.values.joined()
                 survey.running = Set(runs.filter(\.state.isOpen).map(\.key.job))
             }
@@ -353,10 +353,10 @@ package actor Dispatcher: EventLoopActor, JobListConsumer {
         var split = BatchSplit<[ClaimItem], ArraySlice<ClaimOutcome>>(byJob.map(\.value))
         split.record(.failure(refusal))  // The whole claim has failed, so begin with its halves.
         let results = await split.finish { part throws(StoreError) in
-            let id = RequestID.random
+            let partID = RequestID.random
             // The store returns one flat list of outcomes, which is cut into one slice per job.
             var outcomes = try await repeatingUnknownOutcome { () throws(StoreError) in
-                try await send(Array(part.joined()), as: id, session)
+                try await send(Array(part.joined()), as: partID, session)
             }[...]
             return part.map { items in
                 defer { outcomes = outcomes.dropFirst(items.count) }

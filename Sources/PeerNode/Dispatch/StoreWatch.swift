@@ -31,10 +31,8 @@ package struct StoreWatch: Sendable {
     /// How long the replica may lag before it counts as stale.
     private static let staleAfter = Duration.seconds(2)
 
-    /// The timeout of a long poll of the store.
-    private static let timeout = Duration.seconds(1)
-    /// The shortest poll timeout while the replica is behind.
-    private static let interval = Duration.milliseconds(200)
+    private static let longPollTimeout = Duration.seconds(1)
+    private static let minPollTimeoutWhileBehind = Duration.milliseconds(200)
     /// The shorter poll timeout that a tailer uses while edits are arriving.
     private static let fastPollTimeout = Duration.milliseconds(50)
     /// How long after an edit a tailer keeps using the shorter timeout.
@@ -72,7 +70,7 @@ package struct StoreWatch: Sendable {
             // Report pending starts before fetching edits, which may take long.
             if pulse.pendingStarts != last?.pendingStarts { await notify(.pendingStarts) }
             if let last, last.head != pulse.head { lastEditAt = SystemClock.monotonic }
-            lag = await follow(pulse.head, lag)  // This may fetch the missing edits.
+            lag = await fetchIfDue(pulse.head, lag)
             let isCaughtUp = await isCaughtUp(with: pulse.head, last: last?.head)
             if let isStale = freshness.update(isCaughtUp: isCaughtUp, at: SystemClock.monotonic) {
                 await notify(.stale(isStale))
@@ -89,11 +87,11 @@ package struct StoreWatch: Sendable {
         lastEditAt: MonotonicInstant?
     ) async throws(StoreError) -> StorePulse {
         guard let last else { return try await store.pulse() }
-        var limit = Self.timeout
+        var limit = Self.longPollTimeout
         if let behindSince {
             // Poll soon enough to catch what gossip has not delivered in time, but not per edit.
             let left = Self.gossipTimeout - behindSince.duration(to: SystemClock.monotonic)
-            limit = max(Self.interval, min(limit, left))
+            limit = max(Self.minPollTimeoutWhileBehind, min(limit, left))
         }
         if let lastEditAt, lastEditAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod,
             isTailer()
@@ -116,7 +114,7 @@ package struct StoreWatch: Sendable {
     ///
     /// During continuous edits a node is always slightly behind, so it fetches only if it still
     /// lacks a change that it lacked a second ago.
-    private func follow(_ head: Position, _ known: ReplicationLag?) async -> ReplicationLag? {
+    private func fetchIfDue(_ head: Position, _ known: ReplicationLag?) async -> ReplicationLag? {
         let local = await replica.position()
         guard local != head else { return nil }
         let now = SystemClock.monotonic
@@ -143,6 +141,7 @@ struct Freshness: Sendable {
     mutating func update(isCaughtUp: Bool, at now: MonotonicInstant) -> Bool? {
         behindSince = isCaughtUp ? nil : behindSince ?? now
         let isLate = behindSince.map { $0.duration(to: now) >= timeout } ?? false
-        return exchange(&isStale, with: isLate) == isLate ? nil : isLate
+        let wasStale = exchange(&isStale, with: isLate)
+        return isStale == wasStale ? nil : isStale
     }
 }

@@ -57,7 +57,7 @@ struct SuccessorForecast: Sendable {
 
         init(of cause: Cause, _ spec: JobSpec, in chain: Chain?, hasFollowers: Bool) {
             // A follower whose chain is unknown is assumed to be serial.
-            let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
+            let isSerial = spec.isFollower ? (chain?.isSerial ?? true) : spec.flow.isSerial
             let mayOverlap = spec.overlap == .allow(limit: nil) && !isSerial
             if case .approval = spec.task {
                 self = .idle
@@ -104,7 +104,7 @@ struct SuccessorForecast: Sendable {
     ///
     /// Just after such a run has begun here, `waiting` may still count it. This set keeps the run
     /// from being mistaken for its own successor.
-    private var due: Set<RunKey> = []
+    private var soleWaitingStarts: Set<RunKey> = []
     /// The first jobs of chains that have just started here, to survey after the claim's response.
     ///
     /// They have no upstream runs to look up, so their survey does not query the store.
@@ -143,7 +143,7 @@ struct SuccessorForecast: Sendable {
         switch event {
         case .pendingStarts(let pendingStarts, let counts):
             waiting = counts
-            due = Set(
+            soleWaitingStarts = Set(
                 pendingStarts.filter { !$0.cause.isShard && counts[$0.key.job] == 1 }.map(\.key)
             )
             return updateForecasts(&scheduler, now)
@@ -271,7 +271,7 @@ struct SuccessorForecast: Sendable {
             next = scheduler.nextStart(of: key.job, after: decided, at: now)
         }
         guard let waiting else { return nil }
-        // A waiting start of the job could begin at once, unless it is this run's own.
-        return waiting[key.job] == nil || due.contains(key) ? next : .epoch
+        let hasOtherWaitingStart = waiting[key.job] != nil && !soleWaitingStarts.contains(key)
+        return hasOtherWaitingStart ? .epoch : next  // Such a start could begin at once.
     }
 }

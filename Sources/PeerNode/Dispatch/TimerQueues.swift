@@ -148,8 +148,8 @@ struct TimerQueues: Sendable {
     /// outside this node's buckets.
     mutating func recordHint(_ hint: TimerHint, _ assignment: TimerAssignment) {
         guard !assignment.buckets.isEmpty else { return }
-        let isOthers = assignment.buckets.isDisjoint(with: hint.buckets)
-        planClaim(hint.job, at: isOthers ? hint.at + Self.stealDelay : hint.at)
+        let isOutsideOwnBuckets = assignment.buckets.isDisjoint(with: hint.buckets)
+        planClaim(hint.job, at: isOutsideOwnBuckets ? hint.at + Self.stealDelay : hint.at)
     }
 
     /// Wakes the jobs that wait for the pool or quota in which `runs` of `job` have just ended.
@@ -183,10 +183,9 @@ struct TimerQueues: Sendable {
 
     /// Until when such a claim may wait for the slots that it lacks; `nil` if it may not.
     func burstDeadline(at now: Moment) -> Instant? {
-        guard let lastSent, case let deadline = lastSent + Self.burstDelay,
-            clock(at: now) < deadline
-        else { return nil }
-        return deadline
+        guard let lastSent else { return nil }
+        let deadline = lastSent + Self.burstDelay
+        return clock(at: now) < deadline ? deadline : nil
     }
 
     /// Completes `draft` from the state of the job's queue, and records it as in flight.
@@ -223,19 +222,20 @@ struct TimerQueues: Sendable {
         guard var queue = queues[job], let sent = queue.sent else { return }
         recordClock(outcome.clock, requestedAt: sent.at)
         turn += 1
-        if !outcome.grants.isEmpty {
+        let won = outcome.grants.count
+        if won > 0 {
             queue.lastServedTurn = turn
-            unrecorded[job] = (scope, (unrecorded[job]?.runs ?? 0) + outcome.grants.count)
+            unrecorded[job] = (scope, (unrecorded[job]?.runs ?? 0) + won)
         }
         queue.scope = scope
         queue.sent = nil
         queue.hold = nil
         queue.limit = Self.batchLimit
-        let hasBacklog = queue.worker == nil && outcome.grants.count == sent.claim.limit
+        let hasBacklog = queue.worker == nil && won == sent.claim.limit
         queue.batchDeadline = hasBacklog ? outcome.clock + CompletionBatch.maxDelay : nil
-        queue.lastGrantCount = outcome.grants.count
+        queue.lastGrantCount = won
         // Winning fewer than the limit leaves none; winning none may only mean it was too early.
-        if case let won = outcome.grants.count, won > 0 {
+        if won > 0 {
             queue.expected = won < sent.claim.limit ? 0 : max(won, queue.expected - won)
         }
         var next = outcome.next
@@ -246,7 +246,7 @@ struct TimerQueues: Sendable {
         } else if outcome.obstacle != nil, let next {
             queue.hold = (outcome.obstacle, next)
             // The next claim asks for well over what this one won, so that its size can recover.
-            queue.limit = min(Self.batchLimit, 4 * outcome.grants.count + 16)
+            queue.limit = min(Self.batchLimit, 4 * won + 16)
         }
         // A worker of a newer build may arrive at any time.
         let revisit = queue.skipped.map { _ in outcome.clock + Self.stealDelay }

@@ -361,8 +361,8 @@ extension SessionMachine {
 
     private mutating func recordPeers(_ views: [SessionView], of ours: SessionID) -> [Action] {
         let others = views.filter { $0.isLive && $0.id != ours }.map { ($0.id, $0.node.name) }
-        return outage?.record(live: Dictionary(others) { $1 }).map { [.storePeers($0, of: ours)] }
-            ?? []
+        guard let list = outage?.record(live: Dictionary(others) { $1 }) else { return [] }
+        return [.storePeers(list, of: ours)]
     }
 
     private func nextQuestion(after now: MonotonicInstant) -> MonotonicInstant? {

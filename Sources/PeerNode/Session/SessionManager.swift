@@ -6,7 +6,6 @@ internal import Vocabulary
 
 /// Maintains this node's session and expires those of dead nodes, as ``SessionMachine`` decides.
 actor SessionManager: EventLoopActor {
-    /// A notification for the rest of the node.
     enum Update: Sendable {
         /// The session is certain to be alive until `until`; `nil` if there is none.
         case trusted(SessionID?, until: MonotonicInstant?)

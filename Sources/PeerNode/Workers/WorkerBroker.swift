@@ -193,7 +193,10 @@ actor WorkerBroker: EventLoopActor {
     private func tick(_ count: Int) {
         machine.expire(at: SystemClock.monotonic)
         step()
-        guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
+        if machine.isIdle {
+            (ticks, machine.drained) = (nil, [:])
+            return
+        }
         tickLater(count)
         // Reread the drains, in case a master could not notify this node of one.
         guard count.isMultiple(of: Self.ticksPerDrainRead), !isReadingDrains else { return }

@@ -70,7 +70,6 @@ struct GatewayScanner {
 
     /// Parses a 64-bit integer, quoted or not; a negative one is returned in two's complement.
     mutating func unsigned() throws -> UInt64 {
-        skipSpace()
         let isQuoted = accept(UInt8(ascii: "\""))
         let isNegative = accept(UInt8(ascii: "-"))
         let start = position
@@ -151,7 +150,6 @@ struct GatewayScanner {
     // MARK: Tokens
 
     private mutating func enter(_ byte: UInt8, _ what: String) throws {
-        skipSpace()
         guard accept(byte) else { throw parseError(what) }
         depth += 1
         guard depth <= Self.depthLimit else {

@@ -181,7 +181,7 @@ extension EtcdLeaseStore {
             let claims = ClaimsValue(replacingEventsOf: &jobs, at: now)
             shared.append(.put(keys.claimEvents, claims.bytes))
         }
-        layout.fill(&transaction, with: jobs, shared) { slice.isLost($0) }
+        layout.fill(&transaction, with: jobs, shared) { slice.cursorChangedSinceRead(of: $0) }
         let response = try await send(transaction, movingPulsesOf: slice, to: model)
         guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
@@ -351,8 +351,7 @@ extension EtcdSlice {
         return (all, byJob)
     }
 
-    /// The condition that a job's cursor has changed since it was read.
-    fileprivate func isLost(_ uid: UID) -> KeyCondition {
+    fileprivate func cursorChangedSinceRead(of uid: UID) -> KeyCondition {
         .changed(keys.cursor(uid), since: storedJobs[uid]?.cursorRevision ?? 0)
     }
 }
