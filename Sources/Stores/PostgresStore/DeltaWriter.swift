@@ -148,7 +148,8 @@ struct DeltaWriter {
     /// Writes whole job rows after an edit or import, and otherwise only their scheduling state.
     private mutating func putCursors() {
         let cursors = delta.cursors.put.map(\.value)
-        guard delta.batches.isEmpty, !delta.cursors.put.contains(where: { $0.isNew }) else {
+        let isEditOrImport = !delta.batches.isEmpty || delta.cursors.put.contains { $0.isNew }
+        if isEditOrImport {
             if !cursors.isEmpty { add(Self.putCursor, "job_state", cursors.map(\.row)) }
             let flows = cursors.filter { $0.policy.flow != before.jobs[$0.uid]?.cursor.policy.flow }
             if !flows.isEmpty {
@@ -236,7 +237,7 @@ struct DeltaWriter {
         let changed = delta.runs.put.filter { !$0.isNew }.map(\.value)
         let ended = changed.filter { !$0.record.state.isOpen }
         let closed = ended.filter { before.openRuns.contains($0.record.id) }
-        let reported = ended.filter { before.runs[$0.record.id]?.record.state == .lost }
+        let reportedLate = ended.filter { before.runs[$0.record.id]?.record.state == .lost }
         // Rewrite the kill order of each changed open run, and of new runs that already have one.
         let killed =
             changed.filter { $0.record.state.isOpen } + opened.filter { $0.record.kill != nil }
@@ -244,7 +245,7 @@ struct DeltaWriter {
         if !opened.isEmpty { add(Self.openRun, "new_run", opened.map(\.opening)) }
         if !killed.isEmpty { add(Self.killRun, "run_kill", killed.map(\.kill)) }
         if !closed.isEmpty { add(Self.closeRun, "run_end", closed.map(\.ending)) }
-        if !reported.isEmpty { add(Self.replaceLoss, "run_end", reported.map(\.ending)) }
+        if !reportedLate.isEmpty { add(Self.replaceLoss, "run_end", reportedLate.map(\.ending)) }
         guard !unwatched.isEmpty else { return }
         add(
             "UPDATE open_run SET session=$1 WHERE id=ANY($2)",
@@ -336,7 +337,7 @@ struct DeltaWriter {
     }
 
     /// How far the call advanced the counter that signals new pending starts to nodes.
-    private var pendingStarts: Int64 {
+    private var startSignals: Int64 {
         delta.counters.after.startPulse - delta.counters.before.startPulse
     }
 
@@ -344,7 +345,7 @@ struct DeltaWriter {
     private var counts: [Parameter] {
         let (old, new) = (delta.counters.before, delta.counters.after)
         let kills = new.killPulse - old.killPulse
-        return [.integer(new.writes - old.writes), .integer(pendingStarts), .integer(kills)]
+        return [.integer(new.writes - old.writes), .integer(startSignals), .integer(kills)]
     }
 
     private static let openSession = """
@@ -399,7 +400,7 @@ struct DeltaWriter {
 
     /// Updates the store's own row, if the write is counted there.
     private mutating func putMeta() {
-        let mustSignalStarts = counter == .nobody && pendingStarts > 0
+        let mustSignalStarts = counter == .nobody && startSignals > 0
         guard counter == .store || mustSignalStarts else { return }
         guard delta.head.isChanged else { return add(Self.countInStore, counts) }
         add(Self.moveHead, counts + delta.head.after.parameters)

@@ -78,19 +78,20 @@ extension PostgresLeaseStore {
     /// Ends the session, closes one batch of its runs, and returns how many it closed.
     private func close(_ session: SessionID, isLaterBatch: Bool) throws(StoreError) -> Int {
         try transact(counter: .session(session)) {
-            let some = Self.oldest(Self.closeBatchSize, of: session)
-            let jobs = try jobsOfOldestRuns(some)
+            let selection = Self.oldest(Self.closeBatchSize, of: session)
+            let jobs = try jobsOfOldestRuns(selection)
             let reads: [SliceRead] = [
                 .jobs(where: "uid=ANY($1)", [jobs], .locking),
                 .lockedSession(session),
-                .openRuns(where: Self.oldestRuns, some),
+                .openRuns(where: Self.oldestRuns, selection),
                 .anyStarts(where: "uid=ANY($1)", [jobs]),
                 clockRead,
             ]
             let results = try client.roundTrip(reads.map(\.step))
             var slice = Slice(settings: settings)
             // Add the session first; the other rows matter only if its runs are ours to close.
-            try reads[1].add(&slice, results[1])
+            let sessionIndex = 1
+            try reads[sessionIndex].add(&slice, results[sessionIndex])
             // If the session ended before this call, its runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isLaterBatch else {
                 slice.isRepeated = slice.model.sessions[session] != nil
@@ -98,7 +99,9 @@ extension PostgresLeaseStore {
             }
             // Treat it as live, so that later batches can close its runs. Then add the other reads.
             slice.model.sessions[session]?.view.isLive = true
-            for index in [0, 2, 3, 4] { try reads[index].add(&slice, results[index]) }
+            for index in reads.indices where index != sessionIndex {
+                try reads[index].add(&slice, results[index])
+            }
             try requireJobsOfOpenRuns(in: slice)
             return slice
         } decide: { model, now throws(StoreError) in
@@ -128,11 +131,11 @@ extension PostgresLeaseStore {
         sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
         try transact(counter: .liveSession(session), isSplitIfRefused: true) {
-            let some = Self.oldest(limit, of: dead, besides: spared)
-            let jobs = try jobsOfOldestRuns(some)
+            let selection = Self.oldest(limit, of: dead, besides: spared)
+            let jobs = try jobsOfOldestRuns(selection)
             let slice = try loadSlice([
                 .jobs(where: "uid=ANY($1)", [jobs], .locking),
-                .openRuns(where: "uid=ANY($4) AND \(Self.oldestRuns)", some + [jobs]),
+                .openRuns(where: "uid=ANY($4) AND \(Self.oldestRuns)", selection + [jobs]),
                 .anyStarts(where: "uid=ANY($1)", [jobs]),
                 clockRead,
                 .sessions(where: "id=ANY($1)", [.integers([dead.rawValue, session.rawValue])]),

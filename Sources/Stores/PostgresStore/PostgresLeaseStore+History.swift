@@ -48,13 +48,13 @@ extension PostgresLeaseStore {
             let beginning = Step(Self.beginEpoch, [.integer(Int64(past))])
             let begun = try client.roundTrip([beginning])
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
-            let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
+            let firstNumber = StoreHistory.firstNumber(ofEpoch: epoch)
             let record = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
             let putRecord = Step(
                 DeltaWriter.putLedger,
                 [.texts([HistoryAcceptance.key]), .blobs([record])]
             )
-            return Self.acceptance(at: now, numbers) + [putRecord]
+            return Self.acceptance(at: now, firstNumber) + [putRecord]
         }
         pulses.hint()
         return try identity()
@@ -70,8 +70,8 @@ extension PostgresLeaseStore {
     /// Returns statements that end all sessions and runs, and skip all work up to `now`.
     ///
     /// Pending starts with one of `causes` become skips, as does each job's time from its cursor to
-    /// `now`. Session IDs, pending start IDs and fencing tokens are raised to at least `numbers`.
-    private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
+    /// `now`. Session IDs, pending start IDs and fencing tokens rise to at least `firstNumber`.
+    private static func acceptance(at now: Instant, _ firstNumber: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()
         // This selects each column of an open run, but parameters for its state, reason and end.
         let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")
@@ -114,11 +114,11 @@ extension PostgresLeaseStore {
                 UPDATE cursor SET open=0, turn=turn+1, fence=greatest(fence, $2),
                 at=CASE WHEN deleted_at IS NULL THEN greatest(at, $1) ELSE at END
                 """,
-                [.instant(now), .integer(numbers)]
+                [.instant(now), .integer(firstNumber)]
             ),
-            Step("UPDATE meta SET fence_floor=greatest(fence_floor, $1)", [.integer(numbers)]),
-            raise("session_id", to: numbers),
-            raise("trigger_id", to: numbers),
+            Step("UPDATE meta SET fence_floor=greatest(fence_floor, $1)", [.integer(firstNumber)]),
+            raise("session_id", to: firstNumber),
+            raise("trigger_id", to: firstNumber),
         ]
     }
 

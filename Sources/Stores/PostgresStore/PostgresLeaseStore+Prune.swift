@@ -83,7 +83,7 @@ extension PostgresLeaseStore {
         let recent = "SELECT DISTINCT uid FROM closed_run WHERE id>=$1"
         let step = Step(recent, [.text(RunID.first(at: since))])
         let active = try client.sweep([.planByValues, step])[1].all("a job") { $0.text() }
-        let slice = try client.read(
+        let jobPage = try client.read(
             "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(pruneSchedule.last ?? "")]
         ).all("a job") { $0.text() }
@@ -98,9 +98,9 @@ extension PostgresLeaseStore {
                 AND (is_good OR own_place>least(keep_runs, \(RunPruner.keptFailures))))
             """
         var count = 0
-        // Visit the jobs that ran recently, and one page (`slice`) of all jobs. `advance` splits
-        // them into batches, and remembers where the next call's page starts.
-        for jobs in pruneSchedule.advance(over: slice, active: active) {
+        // Visit the jobs that ran recently, and one page of all jobs. `advance` splits them into
+        // batches, and remembers where the next call's page starts.
+        for jobs in pruneSchedule.advance(over: jobPage, active: active) {
             let horizon = now + Instant.aheadTolerance  // Runs that ended later are ignored.
             let step = Step(sql, [.instant(now), .texts(Array(jobs)), .instant(horizon)])
             let ids = try client.sweep([step])[0].all("a run") { $0.text() }

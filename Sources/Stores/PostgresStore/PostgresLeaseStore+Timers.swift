@@ -68,9 +68,10 @@ extension PostgresLeaseStore {
     /// is refused is split, so that one job's trouble fails no other.
     func execute(sharing orders: [TimerOrder]) -> [TimerResult?] {
         var jobs: Set<UID> = []
-        let batch = orders.indices.filter {
-            ($0 == 0 || canShareTransaction(orders[0], orders[$0]))
-                && jobs.insert(orders[$0].job).inserted
+        var batch: [Int] = []
+        for index in orders.indices {
+            let canJoin = batch.isEmpty || canShareTransaction(orders[0], orders[index])
+            if canJoin, jobs.insert(orders[index].job).inserted { batch.append(index) }
         }
         var split = BatchSplit<TimerOrder, TimerOutcome>(batch.map { orders[$0] })
         while let part = split.next {
@@ -85,7 +86,7 @@ extension PostgresLeaseStore {
 
     private func canShareTransaction(_ one: TimerOrder, _ other: TimerOrder) -> Bool {
         one.claim?.session == other.claim?.session
-            && limitedTimers[one.job] == limitedTimers[other.job]
+            && tenantToLock[one.job] == tenantToLock[other.job]
             && !jobsWithLargeTimers.contains(one.job) && !jobsWithLargeTimers.contains(other.job)
     }
 
@@ -113,7 +114,7 @@ extension PostgresLeaseStore {
         call.isSplitIfRefused = writes.isEmpty
         switch first.action {
         // Take the tenant's lock up front if the job needed it last time, which saves a retry.
-        case .claim, .finish: call.tenants = limitedTimers[first.job].map { [$0] } ?? []
+        case .claim, .finish: call.tenants = tenantToLock[first.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
         return try write(call, until: deadline) { _ in try load(for: orders) }
@@ -189,7 +190,7 @@ extension PostgresLeaseStore {
         let large = Set(slice.model.timers.values.lazy.filter(\.isLarge).map(\.id.job))
         // Note for the next call which jobs need their tenant's lock, and which have large timers.
         for uid in orders.map(\.job) {
-            limitedTimers[uid] = slice.model.jobs[uid].flatMap { job in
+            tenantToLock[uid] = slice.model.jobs[uid].flatMap { job in
                 let tenant = job.cursor.name.tenant
                 let isInFlow = job.cursor.isInPool || job.cursor.hasFollowers
                 return isInFlow || limited.contains(tenant) ? tenant : nil
@@ -215,9 +216,10 @@ extension SliceRead {
                 slice.timerRows[timer.id] = row.location
                 if row.isCut { cut.insert(timer.id.job) }
             }
-            let byJob = orders.count == 1 ? nil : Dictionary(grouping: timers, by: \.id.job)
+            let isShared = orders.count != 1
+            let byJob = isShared ? Dictionary(grouping: timers, by: \.id.job) : [:]
             for order in orders {
-                let own = byJob.map { $0[order.job] ?? [] } ?? timers
+                let own = isShared ? byJob[order.job, default: []] : timers
                 try slice.model.add(TimerPage(own, isCut: cut.contains(order.job)), for: order)
             }
         }

@@ -104,7 +104,7 @@ extension PostgresLeaseStore {
                 if failure.needsRollback { client.rollBack() }
                 guard case .conflict = failure, attempt < Self.attemptLimit,
                     ContinuousClock.now < deadline
-                else { throw client.storeError(failure, isSplit: call.isSplitIfRefused) }
+                else { throw client.storeError(failure, isSplitIfRefused: call.isSplitIfRefused) }
                 if lockMode == .locking { client.pause(Int64.random(in: 1...(2 << attempt))) }
                 attempt += 1
                 lockMode = .locking
@@ -131,7 +131,7 @@ extension PostgresLeaseStore {
     ) throws(StoreError) -> Answer? {
         do {
             let decision = try Decision(call, slice)
-            guard isWon(decision.result), decision.delta.needsNoIDs else { return nil }
+            guard isWon(decision.result), !decision.delta.needsIDs else { return nil }
             try commit(decision, call, slice)
             return decision.result
         } catch {
@@ -139,7 +139,7 @@ extension PostgresLeaseStore {
             cache.forget(slice)
             let failure = QueryFailure(error)
             guard case .conflict = failure else {
-                throw client.storeError(failure, isSplit: call.isSplitIfRefused)
+                throw client.storeError(failure, isSplitIfRefused: call.isSplitIfRefused)
             }
             return nil
         }
@@ -153,7 +153,7 @@ extension PostgresLeaseStore {
         _ lockMode: SliceLockMode
     ) throws -> Answer {
         var (slice, decision) = (loaded, initial)
-        if !decision.delta.needsNoIDs {
+        if decision.delta.needsIDs {
             // Deciding again gives the same result, but with ids allocated by the store.
             try allocateIDs(decision.delta.newIDs, &slice)
             decision = try Decision(call, slice)
@@ -238,7 +238,7 @@ extension StoreDelta {
         return (after.pendingStarts - before.pendingStarts, after.sessions - before.sessions)
     }
 
-    fileprivate var needsNoIDs: Bool { newIDs == (0, 0) }
+    fileprivate var needsIDs: Bool { newIDs != (0, 0) }
 
     fileprivate var shouldNotifyMembers: Bool {
         head.isChanged || counters.before.startPulse != counters.after.startPulse

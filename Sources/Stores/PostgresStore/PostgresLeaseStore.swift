@@ -42,7 +42,7 @@ package actor PostgresLeaseStore: LeaseStore {
     /// The tenant of each job that was in a pool, a chain or a quota when its timers were read.
     ///
     /// The next claim or finish of its timers takes that tenant's lock at once, saving a retry.
-    var limitedTimers: [UID: String] = [:]
+    var tenantToLock: [UID: String] = [:]
     /// The jobs whose last read found a large timer, and whose orders therefore share no commit.
     var jobsWithLargeTimers: Set<UID> = []
     var newTimerBases: [UID: NewTimerBasis] = [:]

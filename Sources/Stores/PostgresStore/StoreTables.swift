@@ -65,7 +65,7 @@ struct StoreTables {
         }
         // Each of these two scripts is needed if the last table that it creates is missing.
         if try !hasTable("timer_count") { try server.execute(Migration.additions) }
-        if try !hasAdditions() { try server.execute(Migration.groups) }
+        if try !hasTable("group_turn") { try server.execute(Migration.groups) }
         // A dump may have an existing store locked, so its conversion is left to maintenance.
         if done == 0 { try server.execute(HistoryTables.conversion) }
     }

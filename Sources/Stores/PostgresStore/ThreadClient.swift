@@ -248,8 +248,8 @@ final class ThreadClient {
         do { return try work() } catch { throw storeError(QueryFailure(error)) }
     }
 
-    /// Converts `failure`; with `isSplit`, the caller tries again without a locked row.
-    func storeError(_ failure: QueryFailure, isSplit: Bool = false) -> StoreError {
+    /// Converts `failure`; with `isSplitIfRefused`, the caller tries again without a locked row.
+    func storeError(_ failure: QueryFailure, isSplitIfRefused: Bool = false) -> StoreError {
         switch failure {
         case .conflict(let error):
             return .unavailable(
@@ -257,7 +257,7 @@ final class ThreadClient {
             )
         case .blocked(let error):
             let why = shared.stuckLock.recordTimeout(find: describeLockHolder) ?? error.message
-            return isSplit ? .refused(why) : .unavailable(why)
+            return isSplitIfRefused ? .refused(why) : .unavailable(why)
         case .unavailable(let error), .store(let error): return error
         }
     }

@@ -321,7 +321,7 @@ extension StoreDelta {
             steps.append(Step(Self.count, columns))
         }
         // The counts of a deleted or unknown job are removed with its last timer.
-        if let job = gone.first?.job, before.jobs[job]?.cursor.isDeleted != false {
+        if let job = gone.first?.job, before.jobs[job]?.cursor.isDeleted ?? true {
             steps.append(Step(Self.deleteCounts, [.text(job)]))
         }
         return steps

@@ -39,32 +39,31 @@ extension EtcdLeaseStore {
         batch completions: [Completion]
     ) async throws(StoreError) -> [FinishOutcome] {
         var outcomes = [FinishOutcome?](repeating: nil, count: completions.count)
-        var isCached = true
+        var mayUseCache = true
         return try await withTurn("recording the results of runs") { turn throws(StoreError) in
             while true {
-                let open = outcomes.indices.filter { outcomes[$0] == nil }
-                let reports = open.map { completions[$0] }
+                let unsettled = outcomes.indices.filter { outcomes[$0] == nil }
+                let reports = unsettled.map { completions[$0] }
                 guard !reports.isEmpty else { return outcomes.compactMap { $0 } }
-                let cached = isCached ? cachedSlice(for: reports) : nil
+                let cached = mayUseCache ? cachedSlice(for: reports) : nil
                 var slice: EtcdSlice
                 if let cached { slice = cached } else { slice = try await load(for: reports) }
                 let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
                     model.finish(session, completions: reports, at: gateway.clock)
                 }
-                let endsAll = decided.allSatisfy { outcome in
+                let areAllRecorded = decided.allSatisfy { outcome in
                     if case .recorded = outcome { true } else { false }
                 }
-                isCached = false
+                mayUseCache = false
                 // Cached data may be stale, so use it only for outcomes that the write verifies.
                 // For any others, read etcd and decide again.
-                if cached != nil, !endsAll || slice.movesPulses(model) { continue }
-                let failed = try await write(slice, model, .eachJob, in: &turn)
-                for (index, outcome) in zip(open, decided) {
-                    let job = slice.model.runs[completions[index].run]?.record.key.job
-                    // An outcome stays open for a retry unless its job was written.
-                    guard let failed else { continue }
-                    if let job, failed.contains(job) { continue }
-                    outcomes[index] = outcome
+                if cached != nil, !areAllRecorded || slice.movesPulses(model) { continue }
+                if let conflictingJobs = try await write(slice, model, .eachJob, in: &turn) {
+                    for (index, outcome) in zip(unsettled, decided) {
+                        let job = slice.model.runs[completions[index].run]?.record.key.job
+                        if let job, conflictingJobs.contains(job) { continue }
+                        outcomes[index] = outcome
+                    }
                 }
                 if outcomes.contains(where: { $0 == nil }) { try await wait(for: &turn) }
             }
@@ -95,9 +94,9 @@ extension EtcdLeaseStore {
         // Put the jobs' conditions on the outer transaction too, so that it is all or nothing.
         if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }
         transaction.success += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
-        let first = transaction.success.count
+        let firstJob = transaction.success.count
         // A nested transaction gets what the outer one leaves of etcd's limit.
-        let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
+        let width = EtcdTransaction.width - max(transaction.conditions.count, firstJob + jobs.count)
         transaction.success += jobs.map { $0.nested(width: width) }
         guard !transaction.success.isEmpty else { return [] }
         let response = try await send(transaction, movingPulsesOf: slice, to: model)
@@ -106,7 +105,7 @@ extension EtcdLeaseStore {
             return nil
         }
         let revision = response.header.revision ?? 0
-        return cache.remember(jobs, response.responses[first...], at: revision)
+        return cache.remember(jobs, response.responses[firstJob...], at: revision)
     }
 
     /// Returns the reported runs and their jobs from the cache, or `nil` if etcd must be read.
@@ -192,11 +191,11 @@ extension EtcdLeaseStore {
                     batch = try Self.smaller(than: batch, after: error)
                     continue
                 }
-                let closed = taken.filter { failed?.contains($0.key.job) == false }
+                let unwrittenJobs = failed ?? Set(taken.map(\.key.job))
+                let closed = taken.filter { !unwrittenJobs.contains($0.key.job) }
                 lost += closed
                 if lost.count >= limit { return lost.sorted { $0.id < $1.id } }
-                guard closed.count < taken.count else { continue }
-                try await wait(for: &turn)
+                if closed.count < taken.count { try await wait(for: &turn) }
             }
         }
     }
@@ -229,7 +228,7 @@ extension EtcdLeaseStore {
     package func closeSession(_ session: SessionID) async throws(StoreError) {
         try await ready()
         let nonce = random.next()  // Identifies this call's write if its response is lost.
-        var isOurs = false  // Whether this call has ended the session.
+        var wasEndedByThisCall = false
         var batch = Self.completionsPerWrite
         return try await withTurn("closing session \(session)") { turn throws(StoreError) in
             while true {
@@ -244,8 +243,8 @@ extension EtcdLeaseStore {
                 let value = try decoding("session \(session)") { try SessionValue(entry.value) }
                 if let end = value.end {
                     // An expired session's open runs are left to the node that takes them over.
-                    isOurs = isOurs || end.nonce == nonce
-                    guard isOurs, !slice.model.openRuns.isEmpty else { return }
+                    if end.nonce == nonce { wasEndedByThisCall = true }
+                    guard wasEndedByThisCall, !slice.model.openRuns.isEmpty else { return }
                 }
                 // The model closes runs only for a live session, so every batch shows it as live.
                 slice.add(session: session, modified(value) { $0.end = nil }, beat: entry.beat)
@@ -272,7 +271,7 @@ extension EtcdLeaseStore {
                     continue
                 }
                 // `failed` is `nil` if nothing was written, and empty if everything was.
-                if failed != nil { isOurs = true }
+                if failed != nil { wasEndedByThisCall = true }
                 if failed != [] { try await wait(for: &turn) }
             }
         }

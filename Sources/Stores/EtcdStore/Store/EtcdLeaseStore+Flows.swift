@@ -39,7 +39,7 @@ extension EtcdLeaseStore {
             var trial = slice.model
             let result = trial.dryRunClaims(query, at: gateway.clock)
             guard let missing = trial.facts?.missing, !missing.isEmpty else { return result }
-            try await load(missing, hasStarts: readsAll, into: &slice)
+            try await load(missing, areStartsLoaded: readsAll, into: &slice)
         }
     }
 
@@ -89,23 +89,22 @@ extension EtcdLeaseStore {
     }
 
     /// Loads `facts`, the records that the rules found missing, usually in two round trips.
-    ///
-    /// With `hasStarts`, `slice` already has all pending starts, so they are not read again.
     private func load(
         _ facts: Set<FlowDataKey>,
-        hasStarts: Bool = false,
+        areStartsLoaded: Bool = false,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let names = facts.ledgerKeys
         let jobs = facts.jobs(besides: slice.model)
-        let works = facts.jobsWithWork
+        let jobsWithWork = facts.jobsWithWork
         let histories = Dictionary(grouping: facts.historyKeys, by: \.job).sorted {
             $0.key < $1.key
         }
         var ranges = slice.isInFlow ? [] : [reservationRange]
         ranges += names.map { .one(keys.ledger($0)) }
         ranges += jobs.map { .all(under: keys.job($0)) }
-        let starts: [KeyRange] = hasStarts ? [] : works.map { .all(under: keys.waiting(of: $0)) }
+        let starts: [KeyRange] =
+            areStartsLoaded ? [] : jobsWithWork.map { .all(under: keys.waiting(of: $0)) }
         ranges += starts
         ranges += histories.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
         var responses = try await read(ranges, at: slice.revision).responses[...]
@@ -118,7 +117,7 @@ extension EtcdLeaseStore {
         try add(jobs, next(jobs.count), in: &slice)
         for entry in next(starts.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
         var runs: [RunID] = []
-        for job in works { runs += try await openRuns(of: job, in: slice) }
+        for job in jobsWithWork { runs += try await openRuns(of: job, in: slice) }
         for ((job, wanted), page) in zip(histories, next(histories.count)) {
             let times = Set(wanted.map(\.scheduledTime))
             runs += try await closedRuns(of: job, for: times, from: page, at: slice.revision)
@@ -143,7 +142,8 @@ extension EtcdLeaseStore {
                 return true
             }
         }
-        return try entries.map(closedRun).filter { times.contains($1.scheduledTime) }.map(\.0)
+        let runs = try entries.map(closedRun)
+        return runs.filter { times.contains($0.summary.scheduledTime) }.map(\.id)
     }
 
     /// Sends `transaction` with the changes in `model`, per group or as a whole.
@@ -179,7 +179,7 @@ extension EtcdLeaseStore {
                 lost.formUnion(write.group.jobs)
             }
         }
-        guard !writes.isEmpty || all.isEmpty else { return nil }  // Every group must wait.
+        if writes.isEmpty, !all.isEmpty { return nil }  // Every group must wait.
         var transaction = transaction
         transaction.success += EtcdTransaction.grouped(others, width: 16)
         transaction.add(writes, keys)

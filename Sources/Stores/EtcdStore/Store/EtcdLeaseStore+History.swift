@@ -99,7 +99,7 @@ extension EtcdLeaseStore {
         try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) { entries in
             for entry in entries where entry.key.bytes.last == StoreKeys.cursorSuffix {
                 try decoding("the key \(entry.key)") {
-                    jobs.append(try keys.jobAndRest(entry.key, under: keys.jobs).0)
+                    jobs.append(try keys.jobAndRest(entry.key, under: keys.jobs).job)
                 }
             }
         }

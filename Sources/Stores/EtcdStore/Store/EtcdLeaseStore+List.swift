@@ -132,7 +132,7 @@ extension EtcdLeaseStore {
         ]
         if let pulses = slice.pulseWrite(to: model) { operations.append(pulses) }
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
-        for uid in compared where comparesAll || slice.isRecreated(uid, in: delta) {
+        for uid in compared where comparesAll || slice.isRenamedOrRecreated(uid, in: delta) {
             transaction.conditions.append(slice.unchanged(cursorOf: uid))
         }
         operations += slice.policyWrites(delta) + delta.ledgerOperations(keys)
@@ -217,11 +217,11 @@ extension EtcdLeaseStore {
 extension EtcdSlice {
     /// Whether a commit renames a job, or deletes it and reuses its name, in which case its fencing
     /// token must be carried over.
-    fileprivate func isRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
-        guard let name = storedJobs[uid]?.policy?.name else { return false }
-        return delta.cursors.put.contains {
-            // Either this job has a new name, or another live job has its former name.
-            $0.key == uid ? $0.value.name != name : $0.value.name == name && !$0.value.isDeleted
+    fileprivate func isRenamedOrRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
+        guard let formerName = storedJobs[uid]?.policy?.name else { return false }
+        return delta.cursors.put.contains { written in
+            if written.key == uid { return written.value.name != formerName }
+            return written.value.name == formerName && !written.value.isDeleted
         }
     }
 

@@ -78,17 +78,17 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         try await load(jobs: [uid], into: &slice)
-        var wanted = try await openRuns(of: uid, in: slice)
+        var ids = try await openRuns(of: uid, in: slice)
         try await pages(under: keys.closed(of: uid), at: slice.revision, size: Self.shortHistory) {
             entries in
-            wanted += try entries.map(closedRun).filter { $1.scheduledTime >= now }.map(\.0)
+            ids += try entries.map(closedRun).filter { $0.summary.scheduledTime >= now }.map(\.id)
             return try mayHaveRuns(since: now, after: entries)
         }
-        try await load(runs: wanted, into: &slice)
+        try await load(runs: ids, into: &slice)
         try await load(allWaitingFor: uid, into: &slice)
     }
 
-    func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedRunSummary) {
+    func closedRun(_ entry: KeyEntry) throws(StoreError) -> (id: RunID, summary: ClosedRunSummary) {
         try decoding("the index of closed runs") {
             (try closedID(entry), try ClosedRunSummary(entry.value))
         }

@@ -61,10 +61,10 @@ extension EtcdLeaseStore {
             var operations: [KeyOperation] = []
             for entry in entries {
                 let (uid, id) = try decoding("a closed run") {
-                    let (uid, id) = try keys.jobAndRest(entry.key, under: keys.closed)
-                    return (uid, try keys.runID(id))
+                    let (uid, encodedID) = try keys.jobAndRest(entry.key, under: keys.closed)
+                    return (uid, try keys.runID(encodedID))
                 }
-                let (_, summary) = try closedRun(entry)
+                let summary = try closedRun(entry).summary
                 guard let keep = jobs[uid]?.policy?.policy.keep else { continue }
                 if current?.job != uid {
                     current = (uid, RunPruner(keeping: keep.runs, for: keep.age, at: now))
@@ -104,9 +104,9 @@ extension EtcdLeaseStore {
         }
         let ids = try decoding("a session") { try old.map { try keys.lastNumber($0.key) } }
         let ranges = ids.map { KeyRange.all(under: keys.open(by: SessionID($0)), .countOnly) }
-        let counts = try await read(ranges, at: revision).responses.map(\.count)
-        let gone = zip(old, counts).filter { $1 == 0 }
-        try await remove(gone.map { .delete($0.0.key) })
+        let openRuns = try await read(ranges, at: revision).responses.map(\.count)
+        let gone = zip(old, openRuns).filter { _, count in count == 0 }
+        try await remove(gone.map { session, _ in .delete(session.key) })
         return gone.count
     }
 
@@ -147,7 +147,7 @@ extension EtcdLeaseStore {
     /// Removes a deleted job's data, and saves its fencing token for any job that reuses the name.
     private func purge(_ uid: UID, _ stored: EtcdSlice.StoredJob) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
-        try await removeAll(under: keys.closed(of: uid)) { [keys.run(try closedRun($0).0)] }
+        try await removeAll(under: keys.closed(of: uid)) { [keys.run(try closedRun($0).id)] }
         try await removeAll(under: keys.skips(of: uid)) { _ in [] }
         try await removeAll(under: keys.waiting(of: uid)) { entry in
             let waiting = try decode(waiting: entry).pendingStart
@@ -187,11 +187,11 @@ extension EtcdLeaseStore {
         while true {
             let slice = try await readHead()
             var head = slice.head
-            let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
-            guard first > 0 else { return 0 }  // Commits up to and including `first` are deleted.
+            let lastToDelete = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
+            guard lastToDelete > 0 else { return 0 }
             // Record the new bound in the head first, and only then delete the commits up to it.
-            if UInt64(first) > head.prunedThrough {
-                head.prunedThrough = UInt64(first)
+            if UInt64(lastToDelete) > head.prunedThrough {
+                head.prunedThrough = UInt64(lastToDelete)
                 let isUnchanged = slice.unchanged(keys.head)
                 guard try await send([.put(keys.head, head.bytes)], if: [isUnchanged]) else {
                     rounds += 1

@@ -69,8 +69,8 @@ extension EtcdLeaseStore {
         }
         var found: [RunRecord] = []
         var examined = 0
-        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
-        var mayLookUpTime = filter.from != nil && filter.from == filter.through
+        var mayTryFailures = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
+        var mayTryTimes = filter.from != nil && filter.from == filter.through
         var older: [RunRecord] = []
         try await pages(
             under: keys.closed(of: job),
@@ -91,20 +91,20 @@ extension EtcdLeaseStore {
             examined += entries.count
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
-            if exchange(&mayUseIndex, with: false),
-                try await hasMoreRuns(job, than: .failures(filter.tenant)),
+            if mayTryFailures, try await hasMoreRuns(job, than: .failures(filter.tenant)),
                 let indexed = try await indexedRuns(filter, limit)
             {
                 found = indexed
                 return false
             }
+            mayTryFailures = false
             if filter.isForDisplay, let from = filter.from,
                 try !mayHaveRuns(since: from, after: entries)
             {
                 return false
             }
             // Reading the index waits for a watch, so it is used only after a long scan.
-            guard examined >= 2 * settings.pageSize, exchange(&mayLookUpTime, with: false),
+            guard examined >= 2 * settings.pageSize, exchange(&mayTryTimes, with: false),
                 let last = try entries.last.map(closedID),
                 let indexed = try await indexedRuns(byScheduledTimeOf: job, filter, limit)
             else { return true }
@@ -204,7 +204,7 @@ extension EtcdLeaseStore {
 
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
         try decoding("the index of closed runs") {
-            try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)
+            try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).rest)
         }
     }
 
@@ -251,27 +251,29 @@ extension EtcdLeaseStore {
         try await ready()
         let limit = bounded(limit)
         var found: [SkipRange] = []
-        var (upper, width) = (end, Int64(limit) * 1_000)
+        var (periodEnd, width) = (end, Int64(limit) * 1_000)
         // A time from which on there are more skips than are needed.
-        var lower: Instant?
-        while found.count < limit, lower.isNil(orAtMost: upper) {
-            let start = lower.map {
-                upper - .milliseconds(min(width, $0.duration(to: upper).milliseconds / 2))
+        var tooEarly: Instant?
+        while found.count < limit, tooEarly.isNil(orAtMost: periodEnd) {
+            let start: Instant? = tooEarly.map { time in
+                let halfOfRest = time.duration(to: periodEnd).milliseconds / 2
+                return periodEnd - .milliseconds(min(width, halfOfRest))
             }
             let range = KeyRange(
                 start: start.map { keys.skip(of: job, through: $0) } ?? keys.skips(of: job),
-                end: keys.skip(of: job, through: upper).successor.bytes,
+                end: keys.skip(of: job, through: periodEnd).successor.bytes,
                 limit: limit
             )
             let response = try await read([range]).responses[0]
             let skips = try response.entries.map(skip).map(\.range)
             if response.hasMore {
-                lower = skips.first?.through
+                tooEarly = skips.first?.through
                 continue
             }
             found += skips.reversed()
             guard let start else { break }
-            (upper, width) = (start - .milliseconds(1), min(width, .max / 8) * 8)
+            periodEnd = start - .milliseconds(1)
+            width = min(width, .max / 8) * 8
         }
         return Array(found.prefix(limit))
     }

@@ -59,11 +59,10 @@ extension EtcdLeaseStore {
             guard case .states(let entries) = history else { return nil }
             for entry in entries where entry.modified > seen && entry.key != keys.runIndexState {
                 let id = try runID(entry, under: keys.runs)
-                // For a deletion, `version` and `created` are 0, so it also counts as `replaced`.
-                if entry.version == 0, let run = changes.written[id] {
-                    changes.shortLived.append(run)
-                }
-                changes.written[id] = entry.version == 0 ? nil : try runRecord(entry)
+                let isDeletion = entry.version == 0
+                if isDeletion, let run = changes.written[id] { changes.shortLived.append(run) }
+                changes.written[id] = isDeletion ? nil : try runRecord(entry)
+                // For a deletion, `created` is 0, so it also counts as `replaced`.
                 if entry.created <= state.revision { changes.replaced.insert(id) }
             }
             changes.seen = max(seen, entries.last?.modified ?? seen)

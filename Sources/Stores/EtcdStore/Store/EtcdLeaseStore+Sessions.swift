@@ -21,13 +21,12 @@ extension EtcdLeaseStore {
                     "nodes cannot join until rota-master store accept or store move has finished"
                 )
             }
-            if let entry = reading.responses[0].entries.first {
-                let view = try await view(ofLive: entry, at: reading.revision)
+            if let entry = reading.responses[0].entries.first,
+                let (holder, stored) = try await view(ofLive: entry, at: reading.revision)
+            {
                 // The session is ours if an earlier attempt was applied but its response was lost.
-                if let (view, value) = view {
-                    if value.nonce == nonce { return view.id }
-                    throw .nodeNameInUse(view)
-                }
+                if stored.nonce == nonce { return holder.id }
+                throw .nodeNameInUse(holder)
             }
             let counter = reading.responses[1].entries.first
             let session = SessionID(try decodeCount(counter) + 1)
@@ -114,9 +113,8 @@ extension EtcdLeaseStore {
             failure: [.read(.one(keys.deadSession(session)))]
         )
         let response = try await send(transaction)
-        guard !response.isSuccess, let dead = response.ranges.first?.entries.first else {
-            return response.isSuccess
-        }
+        if response.isSuccess { return true }
+        guard let dead = response.ranges.first?.entries.first else { return false }
         // The expiry may be ours: libcurl resends if a reused connection breaks before a response.
         return try decoding("session \(session)") {
             try SessionValue(dead.value).end?.nonce == nonce

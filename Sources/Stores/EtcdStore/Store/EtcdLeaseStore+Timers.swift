@@ -111,7 +111,7 @@ extension EtcdLeaseStore {
             ranges.append(range(of: queue, for: claim, at: now))
         }
         let reading = try await read(ranges, unlessLarge: order.isDivisible ? ids : [])
-        var responses = reading.responses
+        let responses = reading.responses
         var slice = slice()
         slice.revision = reading.revision
         // The responses are in the order of `ranges`; those from index 3 on depend on the action.
@@ -120,11 +120,9 @@ extension EtcdLeaseStore {
         try add(counters: responses[2], in: &slice)
         slice.model.timerFacts.number = reading.revision  // The source of fencing tokens.
         if let claim = order.claim {
-            try decoding("a session") {
-                try slice.add(session: claim.session, responses[3].entries.first)
-            }
-            try await loadQuotas(responses[4], at: reading.revision, into: &slice)
-            let head = responses[5]
+            let (session, quotas, head) = (responses[3].entries.first, responses[4], responses[5])
+            try decoding("a session") { try slice.add(session: claim.session, session) }
+            try await loadQuotas(quotas, at: reading.revision, into: &slice)
             ids = try select(from: head, for: claim, of: order.job, limit: limit, at: now, &slice)
                 .map(\.id).sorted()
             if claim.groupLimit != nil {
@@ -135,11 +133,11 @@ extension EtcdLeaseStore {
             ids = Array(oldest).fitting(order.readBytes, size: \.bytes).map(\.id)
         }
         // The timers that the order names were read above; those selected since are read now.
-        responses =
+        let timerResponses: [RangeResponse] =
             order.ids.isEmpty
             ? try await read(ids.map { .one(keys.timer($0)) }, at: reading.revision).responses
             : Array(responses.dropFirst(3))
-        for (id, response) in zip(ids, responses) {
+        for (id, response) in zip(ids, timerResponses) {
             if let entry = slice.add(keys.timer(id), response) { slice.model.add(try timer(entry)) }
         }
         return (slice, ids)
@@ -196,20 +194,18 @@ extension EtcdLeaseStore {
         var steps: [KeyOperation] =
             changes.put.contains(where: \.isNew) ? [.put(keys.timerJob(job), [])] : []
         for id in changes.removed + changes.put.map(\.key) {
-            let timer = after.timers[id]
-            steps.append(timer.map { .put(keys.timer(id), $0.bytes) } ?? .delete(keys.timer(id)))
-            let old = before.timers[id].map(keys.queueKey)
-            let new = timer.map(keys.queueKey)
-            if let old, old != new { steps.append(.delete(old)) }
-            if let new, let size = timer?.sizeValue,
-                old != new || size != before.timers[id]?.sizeValue
-            {
-                steps.append(.put(new, size))
+            let (old, new) = (before.timers[id], after.timers[id])
+            steps.append(new.map { .put(keys.timer(id), $0.bytes) } ?? .delete(keys.timer(id)))
+            let oldKey = old.map(keys.queueKey)
+            let newKey = new.map(keys.queueKey)
+            if let oldKey, oldKey != newKey { steps.append(.delete(oldKey)) }
+            if let newKey, let size = new?.sizeValue, oldKey != newKey || size != old?.sizeValue {
+                steps.append(.put(newKey, size))
             }
-            let size = timer?.largeValue
-            if size != before.timers[id]?.largeValue {
+            let largeValue = new?.largeValue
+            if largeValue != old?.largeValue {
                 let key = keys.largeTimer(id)
-                steps.append(size.map { .put(key, $0) } ?? .delete(key))
+                steps.append(largeValue.map { .put(key, $0) } ?? .delete(key))
             }
         }
         steps += groupSteps(delta, from: before, to: after)

@@ -294,7 +294,7 @@ struct StoreKeys: Sendable {
     func jobAndRest(
         _ key: EtcdKey,
         under start: EtcdKey
-    ) throws(UnreadableValue) -> (UID, ArraySlice<UInt8>) {
+    ) throws(UnreadableValue) -> (job: UID, rest: ArraySlice<UInt8>) {
         let rest = key.bytes.dropFirst(start.bytes.count)
         guard let slash = rest.firstIndex(of: UInt8(ascii: "/")) else { throw UnreadableValue() }
         return (UID(String(decoding: rest[..<slash], as: UTF8.self)), rest[(slash + 1)...])

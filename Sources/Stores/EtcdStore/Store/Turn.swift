@@ -107,9 +107,8 @@ extension EtcdLeaseStore {
             let now = SystemClock.monotonic
             if first?.key != next.key { first = (next.key, now) }
             // A reservation that stays first for too long is presumed abandoned, and is deleted.
-            let isDead =
-                first.map { $0.since.duration(to: now) > settings.reservationTimeout } == true
-            steps = isDead ? [.delete(next.key)] : []
+            let timeAsFirst: Duration = first?.since.duration(to: now) ?? .zero
+            steps = timeAsFirst > settings.reservationTimeout ? [.delete(next.key)] : []
             // Poll less often further back in the queue, since all waiters load the same etcd.
             await Task.pause(for: .milliseconds(min(500, 2 + 10 * (ahead.count - 1))))
         }

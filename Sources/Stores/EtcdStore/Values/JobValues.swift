@@ -152,8 +152,8 @@ extension CursorValue: StoredValue {
         fence = FencingToken(try reader.number())
         let count = Int(try reader.number())
         let ids = try reader.optional { try $0.list { RunID(try $0.text()) } }
-        // The IDs, if they are listed, must match the count.
-        guard ids.map({ $0.count == count }) ?? (count >= 0) else { throw UnreadableValue() }
+        guard count >= 0 else { throw UnreadableValue() }
+        if let ids, ids.count != count { throw UnreadableValue() }
         open = OpenRuns(count: count, ids: ids)
         waiting = Int(try reader.number())
         overlapStarts = try reader.list { PendingStartID(try $0.number()) }
