@@ -76,7 +76,7 @@ extension SQLiteLeaseStore {
             let open = try file.rows(
                 "SELECT uid, id FROM run INDEXED BY run_open WHERE state='open'"
             ) { (UID($0.text(0)), RunID($0.text(1))) }
-            let wanted = open.isEmpty ? [] : Set(jobs)
+            let wanted = open.isEmpty ? [] : Set(jobs)  // The set is built only if it is used.
             for (job, id) in open where wanted.contains(job) {
                 if let run = try file.storedRun(id) { found.append(run) }
             }
@@ -143,28 +143,28 @@ extension SQLiteLeaseStore {
             "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(pruneSchedule.last ?? "")]
         ) { $0.text(0) }
-        var (count, read) = (0, 0)
+        var (removedCount, readSinceYield) = (0, 0)
         var surplus: [String] = []
         for job in pruneSchedule.advance(over: slice, active: active).joined() {
             guard var pruner = try file().pruner(of: job, at: now) else { continue }
-            var last: String?
+            var pageEnd: String?
             repeat {
-                let page = try file().closedRuns(of: job, before: last)
+                let page = try file().closedRuns(of: job, before: pageEnd)
                 for run in page
                 where pruner.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
                     surplus.append(run.id)
                 }
-                last = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id
-                read += page.count + 1  // An empty page also counts toward the next yield.
-                guard read >= RunPruneSchedule.pageSize else { continue }
-                read = 0
+                pageEnd = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id
+                readSinceYield += page.count + 1  // An empty page counts too.
+                guard readSinceYield >= RunPruneSchedule.pageSize else { continue }
+                readSinceYield = 0
                 if surplus.count >= RunPruneSchedule.pageSize {
-                    count += try file().remove(runs: exchange(&surplus, with: []))
+                    removedCount += try file().remove(runs: exchange(&surplus, with: []))
                 }
                 await Task.yield()
-            } while last != nil
+            } while pageEnd != nil
         }
-        return try count + file().remove(runs: surplus)
+        return try removedCount + file().remove(runs: surplus)
     }
 }
 
@@ -172,7 +172,7 @@ extension StoreFile {
     /// The skips of `job` that touch the period between two times, oldest first.
     func skips(
         of job: UID,
-        _ times: (Instant, Instant),
+        _ times: (from: Instant, end: Instant),
         limit: Int
     ) throws(StoreError) -> [SkipRange] {
         let sql = """
@@ -180,7 +180,7 @@ extension StoreFile {
             WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
             """
         let values: [SQLValue] = [
-            .text(job.text), .instant(times.0), .instant(times.1), .integer(limit),
+            .text(job.text), .instant(times.from), .instant(times.end), .integer(limit),
         ]
         return try decodeAll("a skip", sql, values) { $0.skip($1) }
     }

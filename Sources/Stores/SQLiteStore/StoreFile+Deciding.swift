@@ -39,7 +39,7 @@ extension StoreFile {
             result = try after.posting(writes, at: now, with: call)
         }
         if after.counters.pendingStarts != before.counters.pendingStarts {
-            // New pending starts were added; decide again so that their ids follow the table's.
+            // The call added pending starts. Decide again, numbering them after the stored ones.
             before.counters.pendingStarts = try highestID(in: "pending")
             after = before
             result = try after.posting(writes, at: now, with: call)
@@ -69,12 +69,12 @@ extension StoreFile {
         for entry in delta.cursors.put {
             // Only edits and new jobs need the whole row written.
             let isRunStateOnly = delta.batches.isEmpty && !entry.isNew
-            if isRunStateOnly { try move(entry.value) } else { try put(entry.value) }
+            if isRunStateOnly { try putRunState(entry.value) } else { try put(entry.value) }
         }
         for entry in delta.runs.put {
             switch (entry.isNew, entry.value.record.state.isOpen) {
             case (true, true):
-                try open(entry.value)
+                try insertOpen(entry.value)
                 if entry.value.record.kill != nil { try update(entry.value) }
             case (true, false): try restore(entry.value)
             case (false, _): try update(entry.value)
@@ -144,12 +144,12 @@ extension StoreFile {
     }
 
     /// Writes the job's cursor position, fencing token and number of open runs.
-    private func move(_ job: JobCursor) throws {
+    private func putRunState(_ job: JobCursor) throws {
         try claimStatements().move(job)
         recordChange()
     }
 
-    private func open(_ run: StoredRun) throws {
+    private func insertOpen(_ run: StoredRun) throws {
         try claimStatements().open(run)
         recordChange()
     }
@@ -157,11 +157,10 @@ extension StoreFile {
     /// Inserts an ended run that is imported from a backup.
     private func restore(_ saved: StoredRun) throws {
         // Backups omit the manual flag, so set it where the unique index would otherwise clash.
-        let runWithSameKey = try integer(
-            "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
-            saved.record.key.values
-        )
-        try open(modified(saved) { $0.lineage = runWithSameKey == nil ? .scheduled : .manual })
+        let sameKey =
+            "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?"
+        let isKeyTaken = try integer(sameKey, saved.record.key.values) != nil
+        try insertOpen(modified(saved) { $0.lineage = isKeyTaken ? .manual : .scheduled })
         try update(saved)
     }
 

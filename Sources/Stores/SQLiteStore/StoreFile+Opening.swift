@@ -70,19 +70,20 @@ extension StoreFile {
 
     /// Refuses a file that is something else, or of a newer release, before anything is written.
     private static func checkKind(_ path: String, _ connection: Connection) throws(StoreError) {
-        let pragmas: [Int64]
+        func pragma(_ name: String) throws(SQLiteError) -> Int64 {
+            try connection.integer("PRAGMA \(name)")
+        }
+        let (schemaChanges, application, version): (Int64, Int64, Int64)
         do throws(SQLiteError) {
             // Read in one transaction, since another process may be creating the store right now.
             try connection.execute("BEGIN")
             defer { bestEffort { try connection.execute("COMMIT") } }
-            pragmas = try ["schema_version", "application_id", "user_version"].map {
-                (name) throws(SQLiteError) in
-                try connection.query("PRAGMA \(name)") { $0.integer(0) }.first ?? 0
-            }
+            schemaChanges = try pragma("schema_version")
+            application = try pragma("application_id")
+            version = try pragma("user_version")
         } catch {
             throw openError(path, error)
         }
-        let (schemaChanges, application, version) = (pragmas[0], pragmas[1], pragmas[2])
         let isStore = application == StoreSchema.applicationID
         if isStore, version > StoreSchema.version {
             throw .incompatible(

@@ -128,11 +128,11 @@ final class StoreFile {
 
     /// Updates the store's counters; a heartbeat is already counted in its session's row.
     private func countWrite() throws(StoreError) {
-        let steps = [!hasRaisedBeat, hasMovedStarts, hasMovedKills]  // One per counter below.
-        guard steps.contains(true) else { return }
+        let isUncounted = !hasRaisedBeat
+        guard isUncounted || hasMovedStarts || hasMovedKills else { return }
         try run(
             "UPDATE meta SET writes=writes+?, triggers=triggers+?, kills=kills+?",
-            steps.map { .integer($0 ? 1 : 0) }
+            [.flag(isUncounted), .flag(hasMovedStarts), .flag(hasMovedKills)]
         )
     }
 
@@ -169,15 +169,15 @@ final class StoreFile {
         // Once the log is far larger than usual, disk space matters more than speed.
         let mode = size > settings.checkpointBytes * Self.truncationFactor ? "TRUNCATE" : "PASSIVE"
         bestEffort { try connection.run("PRAGMA busy_timeout=0") }
-        let isDone = ifSuccessful {
-            try connection.query("PRAGMA wal_checkpoint(\(mode))") {
-                // Not blocked (column 0), and all pages of the log (1) were copied (2).
-                $0.integer(0) == 0 && $0.integer(1) == $0.integer(2)
+        let completions = ifSuccessful {
+            try connection.query("PRAGMA wal_checkpoint(\(mode))") { row -> Bool in
+                let (blocked, logged, copied) = (row.integer(0), row.integer(1), row.integer(2))
+                return blocked == 0 && copied == logged
             }
         }
         bestEffort { try connection.run("PRAGMA busy_timeout=\(Self.busyMilliseconds)") }
-        checkpointAt =
-            isDone == [true] ? settings.checkpointBytes : size + settings.checkpointBytes / 4
+        let isComplete = completions == [true]
+        checkpointAt = isComplete ? settings.checkpointBytes : size + settings.checkpointBytes / 4
     }
 
     private static let pageBytes: Int64 = 4_096

@@ -91,17 +91,12 @@ package struct AddressRule: Equatable, Sendable {
     }
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
+        let configured = entries.filter { $0.network.contains(address) }
+        let matches = configured + Self.builtIn.filter { $0.network.contains(address) }
+        guard let longestPrefix = matches.map(\.network.length).max() else { return true }
         // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
-        var best = (length: -1, origin: 0, denies: 0)  // With no match, the address is allowed.
-        func consider(_ entries: [Entry], origin: Int) {
-            for entry in entries where entry.network.contains(address) {
-                let rank = (entry.network.length, origin, entry.verb == .deny ? 1 : 0)
-                if rank > best { best = rank }
-            }
-        }
-        consider(Self.builtIn, origin: 0)
-        consider(entries, origin: 1)
-        return best.denies == 0
+        let verbs = configured.filter { $0.network.length == longestPrefix }.map(\.verb)
+        return verbs.contains(.allow) && !verbs.contains(.deny)
     }
 
     /// The addresses to check for `address`, including any IPv4 address that it translates to.

@@ -146,8 +146,8 @@ struct EasyHandle: ~Copyable {
     /// otherwise try up to five more of the idle ones.
     func resendOnlyOnNewConnection() { set(CURLOPT_FRESH_CONNECT, 1) }
 
-    /// Sets whether curl closes the transfer's connection afterwards, instead of keeping it.
-    func closeConnection(_ isClosed: Bool) { set(CURLOPT_FORBID_REUSE, isClosed ? 1 : 0) }
+    func closeConnectionAfterwards() { set(CURLOPT_FORBID_REUSE, 1) }
+    func keepConnectionAfterwards() { set(CURLOPT_FORBID_REUSE, 0) }
 
     var status: Int { unsafe ccurl_status(pointer) }
     /// Whether a connection was established, including a reused one, whose connect time is zero.

@@ -104,9 +104,12 @@ package final class HTTPClient: Sendable {
     /// Returns the URL of `call`, or throws if any part of the call cannot be sent.
     private func checkedURL(of call: HTTPCall) throws(HTTPClientError) -> CheckedURL {
         let isMail = call.mail != nil
-        let cached = lastURL.withLock { !isMail && $0?.text == call.url ? $0 : nil }
-        let url = if let cached { cached } else { try CheckedURL(call.url, isMail: isMail) }
-        if cached == nil, !isMail { lastURL.withLock { $0 = url } }
+        if let last = lastURL.withLock(\.self), !isMail, last.text == call.url {
+            try Self.check(call, last)
+            return last
+        }
+        let url = try CheckedURL(call.url, isMail: isMail)
+        if !isMail { lastURL.withLock { $0 = url } }
         try Self.check(call, url)
         return url
     }

@@ -104,10 +104,10 @@ package struct ProxyChoice: Sendable {
         let hosts = origins.compactMap { origin -> String? in
             let url: CheckedURL
             do { url = try CheckedURL(String(origin)) } catch { return nil }
-            guard let proxy = proxy(for: url), !rule.allowsResolving(by: proxy),
-                NumericAddress.bytes(url.bareHost) == nil, !url.host.contains(where: "${".contains)
-            else { return nil }
-            return url.host
+            guard let proxy = proxy(for: url), !rule.allowsResolving(by: proxy) else { return nil }
+            let isAddress = NumericAddress.bytes(url.bareHost) != nil
+            let isTemplate = url.host.contains { $0 == "$" || $0 == "{" }
+            return isAddress || isTemplate ? nil : url.host
         }
         return Set(hosts).sorted()
     }

@@ -99,9 +99,10 @@ final class Transfer {
         guard !wouldRepeat else { return false }
         easy.resendOnlyOnNewConnection()
         // The server may be closing an idle connection, and this request could not be sent again.
-        if order.call.isSentOnce, !hasOpenedSocket, !recentConnections.contains(ports) {
+        let isReused = !hasOpenedSocket
+        if order.call.isSentOnce, isReused, !recentConnections.contains(ports) {
             hasDeclinedConnection = true
-            easy.closeConnection(true)
+            easy.closeConnectionAfterwards()
             return false
         }
         wasReady = true
@@ -121,7 +122,7 @@ final class Transfer {
     func prepareToRestart() -> Bool {
         guard hasDeclinedConnection else { return false }
         hasDeclinedConnection = false
-        easy.closeConnection(false)
+        easy.keepConnectionAfterwards()
         return true
     }
 
@@ -174,11 +175,10 @@ final class Transfer {
         } else if line.starts(with: "HTTP/".utf8) {
             headers = []
         } else if let colon = line.firstIndex(of: UInt8(ascii: ":")) {
-            let name = line[..<colon].map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
-            headers.append(
-                (String(decoding: name, as: UTF8.self), Self.trimmed(line[(colon + 1)...]))
-            )
-        } else if line == [0x0D, 0x0A] || line == [0x0A] {
+            let lowercased = line[..<colon].map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
+            let name = String(decoding: lowercased, as: UTF8.self)
+            headers.append((name, Self.trimmed(line[(colon + 1)...])))
+        } else if line.elementsEqual("\r\n".utf8) || line.elementsEqual("\n".utf8) {
             sendHeadIfFinal()
         }
         return true
@@ -278,9 +278,9 @@ final class Transfer {
         // A request for a tunnel also counts as sent.
         let hasSent = order.route.proxy == nil ? easy.hasSent : wasReady
         // curl sent the request on a reused connection, lost it, and could not reconnect.
-        if isUnreachable || code == CURLE_SSL_CONNECT_ERROR,
-            hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
-        {
+        let failedToConnect = isUnreachable || code == CURLE_SSL_CONNECT_ERROR
+        let mayReuseHTTPConnection = order.call.mail == nil && !order.call.needsNewConnection
+        if failedToConnect, mayReuseHTTPConnection, hasSent, easy.status == 0 {
             return .broken("no response arrived, and reconnecting failed: \(reason)")
         }
         let isTunnelPending = order.route.proxy != nil && !wasReady && order.call.mail == nil
@@ -298,12 +298,10 @@ final class Transfer {
             return .forbiddenAddress(refusedAddress ?? order.url.host)
         case CURLE_COULDNT_CONNECT: return HTTPClientError.Kind(connectError: easy.connectError)
         case CURLE_OPERATION_TIMEDOUT:
-            let limit = order.call.timeout
-            let isLimitShorter = limit.map { $0 < order.call.connectTimeout } ?? false
             // curl has one code for both timeouts, so infer which of them has expired.
-            if (easy.isConnected && !isTunnelPending) || isLimitShorter {
-                return .timedOut(after: limit ?? .zero)
-            }
+            let total = order.call.timeout
+            if easy.isConnected, !isTunnelPending { return .timedOut(after: total ?? .zero) }
+            if let total, total < order.call.connectTimeout { return .timedOut(after: total) }
             return .connectTimedOut(after: order.call.connectTimeout)
         case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE: return .notTrusted(reason)
         case CURLE_SSL_CERTPROBLEM: return .unusableCertificate(reason)

@@ -142,14 +142,14 @@ final class Exchange: Sendable {
 
     /// Starts the handler once the request is complete, or sends the response once there is one.
     func proceed() -> MHD_Result {
-        let (phase, body): (Phase, [UInt8]) = state.withLock { state in
+        let (formerPhase, body): (Phase, [UInt8]) = state.withLock { state in
             guard case .reading = state.phase else { return (state.phase, []) }
             // Suspend under the lock, so that `.handling` always implies a suspended connection.
             connection.suspend()
             state.phase = .handling
-            return (.reading, exchange(&state.body, with: []))  // Return the former phase.
+            return (.reading, exchange(&state.body, with: []))
         }
-        switch phase {
+        switch formerPhase {
         case .reading:
             service.connections.beganWork(connection.descriptor)
             var request = head

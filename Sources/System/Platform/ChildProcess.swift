@@ -147,15 +147,16 @@ package final class ChildProcess: Sendable {
     ///
     /// `snapshot` must be from this loop iteration, and is used only if there is no cgroup.
     package func endTree(_ signal: EndSignal, in snapshot: ProcessSnapshot = ProcessSnapshot()) {
-        let members: [ProcessEntry]? = state.withLock { state in
-            guard !state.isReleased else { return nil }
+        let members: [ProcessEntry] = state.withLock { state in
+            guard !state.isReleased else { return [] }
             if signal == .kill { cgroup?.kill() }  // Only KILL can be sent to a whole cgroup.
             let cgroupMembers = signal == .terminate ? cgroup?.members : nil
             state.tree.signalGroup(signal)
-            return cgroup == nil ? state.tree.members(in: snapshot) : cgroupMembers
+            if cgroup == nil { return state.tree.members(in: snapshot) }
+            return cgroupMembers ?? []
         }
-        // Signal the members outside the child's group; a second TERM would kill its cleanup.
-        ProcessTree.signal(signal, (members ?? []).filter { $0.group != processID })
+        // The child's process group was just signalled, and a second TERM would kill its cleanup.
+        ProcessTree.signal(signal, members.filter { $0.group != processID })
     }
 
     /// Whether all of the child's processes are gone, not counting the unreaped child itself.
@@ -208,24 +209,22 @@ package final class ChildProcess: Sendable {
         }
     }
 
-    /// Reads at most 64 KB, and returns whether there may be more.
-    @discardableResult
-    private func readOnce(_ stream: ChildStream) -> Bool {
-        guard let pipe = state.withLock({ $0.pipes[stream] }) else { return false }
+    /// Reads at most 64 KB.
+    private func readOnce(_ stream: ChildStream) {
+        guard let pipe = state.withLock({ $0.pipes[stream] }) else { return }
         var failure: Int32 = 0
         let bytes = unsafe [UInt8](unsafeUninitializedCapacity: 65_536) { buffer, count in
             let result = unsafe read(pipe, buffer.baseAddress, buffer.count)
             failure = result < 0 ? errno : 0
             count = max(0, result)
         }
-        if failure == EAGAIN || failure == EINTR { return failure == EINTR }
+        if failure == EAGAIN || failure == EINTR { return }
         let isDetached = state.withLock(\.isDetached)
         if bytes.isEmpty {
             if close(stream), !isDetached { receive(.closed(stream)) }
-            return false
+            return
         }
         if !isDetached { receive(.output(stream, bytes)) }
-        return true
     }
 
     /// Closes `stream`, and returns whether it was open.

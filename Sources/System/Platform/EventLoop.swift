@@ -175,25 +175,25 @@ package final class EventLoop: SerialExecutor, Sendable {
         defer { pthread_setspecific(Self.threadKey, nil) }
         var ready = unsafe [epoll_event](repeating: epoll_event(), count: Self.batchSize)
         var alarmDue: MonotonicInstant?
-        // A sweep polls every descriptor once. This is an unfinished one, with how many are left.
-        var sweep: (start: MonotonicInstant, left: Int)?
+        // A sweep polls every descriptor once, which may take several calls of `epoll_wait`.
+        var unfinishedSweep: (start: MonotonicInstant, left: Int)?
         while true {
             let (jobs, calls, isStopping) = takeQueued()
             for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
             for call in calls { call() }
             if isStopping, jobs.isEmpty, calls.isEmpty { break }
             let now = SystemClock.monotonic
-            let (isSleeping, due) = prepareToSleep(at: now, mustPoll: sweep != nil)
+            let (isSleeping, due) = prepareToSleep(at: now, mustPoll: unfinishedSweep != nil)
             if isSleeping, due != alarmDue {
                 setAlarm(due)
                 alarmDue = due
             }
             // Poll even while jobs keep coming, so that descriptors are not starved.
             let count = unsafe epoll_wait(epoll, &ready, Int32(ready.count), isSleeping ? -1 : 0)
-            sweep = state.withLock { state in
+            unfinishedSweep = state.withLock { state in
                 state.isAsleep = false
-                // The loop has two descriptors of its own.
-                let (start, waiting) = sweep ?? (now, state.readers.count + 2)
+                let descriptorCount = state.readers.count + 2  // With `wakeup` and `alarm`.
+                let (start, waiting) = unfinishedSweep ?? (now, descriptorCount)
                 // The kernel rotates among more ready descriptors than fit into one call.
                 let left = waiting - max(0, Int(count))
                 // A batch that is not full has reported all ready descriptors; -1 is an error.

@@ -74,7 +74,7 @@ package enum FileStore {
             unsafe unlink(draft)
             throw error
         }
-        guard !isSynced else { return try move(draft, over: path) }  // This syncs the folder.
+        if isSynced { return try move(draft, over: path) }  // This syncs the folder.
         guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
     }
 

@@ -36,7 +36,7 @@ package struct SpawnedChild: Sendable {
         // Without pidfds, a socket reports the exit. Making it can fail, so it precedes the start.
         let exitSocket = ExitDescriptor.hasPidfd ? nil : try owned.makeExitSocket()
         let descriptors = (input, output.writing, errors.writing)
-        guard pending?.begin() != false else { throw .forbidden("the start was cancelled") }
+        if let pending, !pending.begin() { throw .forbidden("the start was cancelled") }
         let result = try Self.start(command, descriptors: descriptors, cgroup: cgroup, as: pending)
         processID = result.process
         if let exitSocket { ExitDescriptor.assign(result.process, to: exitSocket) }

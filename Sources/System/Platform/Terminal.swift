@@ -33,8 +33,8 @@ package enum Terminal {
 
     /// Writes all of `bytes` to standard output, for data that is worthless if a part is missing.
     package static func deliver(_ bytes: [UInt8]) throws(SystemError) {
-        guard !Descriptor.write(bytes, to: STDOUT_FILENO) else { return }  // All was written.
-        throw .last(while: "write standard output")
+        let isWritten = Descriptor.write(bytes, to: STDOUT_FILENO)
+        guard isWritten else { throw .last(while: "write standard output") }
     }
 
     /// At most `limit` bytes of standard input, as soon as there are any; empty at its end.
@@ -74,9 +74,9 @@ package enum Terminal {
         hidden.c_lflag &= ~tcflag_t(ICANON)
         _ = unsafe tcsetattr(STDIN_FILENO, TCSANOW, &hidden)
         var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-        while unsafe poll(&input, 1, 100) > 0, case let more = try read(limit: lineBytes),
-            !more.isEmpty
-        {
+        while unsafe poll(&input, 1, 100) > 0 {
+            let more = try read(limit: lineBytes)
+            if more.isEmpty { break }
             bytes += more
         }
         return bytes

@@ -88,9 +88,9 @@ package final class Connection {
         let state = try run([.once(query)], until: deadline)[0].first
         // Behind a pooler the pids differ. Its sessions may be left read-only, which is ignored.
         let isDirect = unsafe try state?.integer(2) == Int64(PQbackendPID(open(for: .waiting)))
-        let isStandby = state?.flag(0) != false  // A missing row counts as a standby.
-        let refusesWantedWrites = wanted == .writable && isDirect && state?.flag(1) != false
-        guard isStandby || refusesWantedWrites else { return }
+        let isStandby = state?.flag(0) ?? true  // A missing row counts as a standby.
+        let isReadOnly = isDirect && (state?.flag(1) ?? true)
+        guard isStandby || (wanted == .writable && isReadOnly) else { return }
         let what = isStandby ? "a read-only standby" : "read-only"
         let message = "\(host) is \(what). Add the primary to the URL"
         throw PostgresError(kind: .lost, message: message, work: .connecting(host))

@@ -23,8 +23,9 @@ package struct ServerAddress: Equatable, Sendable {
         case writable
     }
 
-    /// The names of libpq's options; it turns `ssl=true` into an `sslmode`.
-    static let options = Set(ifValid { try read("") }?.keys.map(\.self) ?? []).union(["ssl"])
+    /// The names of libpq's options, and `ssl`, which libpq turns into an `sslmode`.
+    static let options = Set(libpqOptions.keys).union(["ssl"])
+    private static let libpqOptions: [String: String?] = ifValid { try allOptions(in: "") } ?? [:]
     private static let choices = [
         "sslmode": ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"],
         "gssencmode": ["disable", "prefer", "require"],
@@ -140,11 +141,11 @@ package struct ServerAddress: Equatable, Sendable {
     }
 
     private static func parse(_ text: String) throws(PostgresError) -> [String: String] {
-        try read(text).compactMapValues(\.self)
+        try allOptions(in: text).compactMapValues(\.self)
     }
 
     /// Every option of libpq, with its value in `text` if it has one.
-    private static func read(_ text: String) throws(PostgresError) -> [String: String?] {
+    private static func allOptions(in text: String) throws(PostgresError) -> [String: String?] {
         var errorText: UnsafeMutablePointer<CChar>?
         let found = unsafe PQconninfoParse(text, &errorText)
         defer {
@@ -154,8 +155,8 @@ package struct ServerAddress: Equatable, Sendable {
         guard var option = unsafe found else {
             // libpq's message may quote the string with its password; keep it only if it does not.
             let message = unsafe errorText.map { unsafe String(cString: $0) } ?? "out of memory"
-            let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
-            throw invalid(isSafe ? message.onOneLine : "invalid syntax")
+            let mayQuote = ["://", "percent-encoded", "@", text].contains { message.contains($0) }
+            throw invalid(mayQuote ? "invalid syntax" : message.onOneLine)
         }
         var given: [String: String?] = [:]
         while let keyword = unsafe option.pointee.keyword {
