@@ -132,12 +132,14 @@ extension ChainState.Step {
 
     /// Why the job has not finished `time`; `nil` if it has neither a run nor a start for it.
     fileprivate func obstacle(to time: Instant, at now: Instant) -> ChainState.Obstacle? {
-        if let run = openRuns.last(where: { $0.key.scheduledTime == time }) { return blocker(run) }
+        if let run = openRuns.last(where: { $0.key.scheduledTime == time }) {
+            return obstacle(of: run)
+        }
         guard let start = start(for: time), let wait = diagnosis(of: .start(start)) else {
             return nil
         }
         if wait.obstacle == .refused(.overlap), let run = openRuns.min(by: { $0.id < $1.id }) {
-            return blocker(run)
+            return obstacle(of: run)
         }
         if case .allow = job.spec.overlap { return obstacle(wait) }
         // If runs must not overlap, a due start waits for the pending retry of an earlier time.
@@ -160,7 +162,7 @@ extension ChainState.Step {
     }
 
     /// The obstacle that an open run is: its node is dead, it awaits approval, or it is running.
-    private func blocker(_ run: RunRecord) -> ChainState.Obstacle {
+    private func obstacle(of run: RunRecord) -> ChainState.Obstacle {
         let isLost = lostRuns.contains(run.id) && !run.outlivesNode
         let wait = isLost ? Reasons.waits.stepOnDeadNode(run.node) : run.approvalWait(job.spec)
         let state = wait ?? Reasons.waits.stepRunning(run.node, run.claimedAt)

@@ -61,8 +61,8 @@ package struct TimerIncident: Equatable, Sendable {
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
         let oldestDue = timers.oldest[.waiting]
-        let hasRateLimitLongEnded = lateSince(rateLimitedUntil) != nil
-        let overdueSince = hasRateLimitLongEnded ? oldestDue.flatMap(lateSince) : nil
+        let hasLongBeenUnblocked = lateSince(rateLimitedUntil) != nil
+        let overdueSince = hasLongBeenUnblocked ? oldestDue.flatMap(lateSince) : nil
         let failingSince = retried?.firstDueTime.flatMap(lateSince)  // Retried for too long.
         let jobName = timers.name?.name ?? "JOB"
         let retrying = failingSince == nil ? nil : retried?.retryReason(in: jobName)

@@ -115,7 +115,7 @@ extension StoreModel {
         var reader = ByteReader(value(Self.membersKey(first.uid)) ?? [])
         for uid in ifValid({ try reader.texts() }) ?? [] { require(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
-        let continuing = pending.values.map(\.pendingStart).filter { start in
+        let continuing = pending.values.lazy.map(\.pendingStart).filter { start in
             guard start.key.job == first.uid else { return members.contains(start.key.job) }
             return start.cause.isShard || start.cause.isFurtherAttempt
         }

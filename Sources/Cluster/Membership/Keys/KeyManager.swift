@@ -334,8 +334,8 @@ package final class KeyManager: Sendable {
             encrypted.cluster == keys.ring.clusterFingerprint
         else { return }
         let wanted = try await recipients()
-        let hasNewMember = wanted.contains { encrypted.recipients[$0.key] != $0.value }
-        guard hasNewMember else { return }
+        let lacksRecipient = wanted.contains { encrypted.recipients[$0.key] != $0.value }
+        guard lacksRecipient else { return }
         do throws(StoreError) {
             try await commit([edit(keys.ring, to: wanted, over: record)])
         } catch .conflict {
