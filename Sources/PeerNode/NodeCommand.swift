@@ -86,7 +86,8 @@ package enum NodeCommand {
             settings.tags.merge(Member.Transience.forgottenAfterStop.tags) { $1 }
         }
         if let slots = invocation.number("slots") {
-            (settings.slots, settings.slowCallLimit) = (slots, 0)  // Slow calls need slots too.
+            // An explicit limit is exact, so an HTTP task keeps its slot while it awaits a server.
+            (settings.slots, settings.slowCallLimit) = (slots, 0)
         }
         if let rate = invocation.number("catch-up-rate") { settings.scheduling.catchUpRate = rate }
         if let term = invocation.duration("session-term") {

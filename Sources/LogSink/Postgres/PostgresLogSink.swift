@@ -133,7 +133,7 @@ package actor PostgresLogSink: LogSink {
         at offset: Int64?
     ) throws(LogError) -> Int64 {
         var failure = LogError.contended(run)
-        var unconfirmedEnd: Int64?
+        var unconfirmedEnd: Int64?  // Where the log ends if a write without a response took effect.
         var trimmedBatch: LogBatch?
         for _ in 0..<3 {
             try load(run)
@@ -141,13 +141,14 @@ package actor PostgresLogSink: LogSink {
             if let unconfirmedEnd, buffer.layout.storedEnd == unconfirmedEnd {
                 return unconfirmedEnd
             }
-            // Trimmed only once: after another writer's lines, the same bytes are still all new.
+            // Lines that are stored already are cut off only in the first attempt. If the log has
+            // grown since then, it has done so by another writer's lines, and not by these.
             guard let newLines = trimmedBatch ?? buffer.layout.newLines(in: batch, at: offset)
             else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
             }
             trimmedBatch = newLines
-            guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
+            if newLines.isEmpty, buffer.layout.isStored { return buffer.layout.end }
             buffer.layout.add(newLines)
             let change = PostgresLogQueries.store(buffer)
             buffer.markStored(at: SystemClock.monotonic)

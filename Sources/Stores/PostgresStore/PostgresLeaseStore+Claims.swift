@@ -100,7 +100,7 @@ extension PostgresLeaseStore {
         if packed != nil || !areAllClaimable {
             try recoverOutcomes(packed, session, id, items, &slice)
         }
-        if !slice.isRepeated {
+        if !slice.dependsOnEarlierCommit {
             try addQuotas(results[reads.count - 1], lockMode, &slice)  // From `limitedTenants`.
             try loadOverlapState(items, &slice)
             try addCalendars(items, &slice)
@@ -203,7 +203,7 @@ extension PostgresLeaseStore {
         }
         guard let outcomes else { return }
         slice.model.requests[id] = .claim(outcomes)
-        slice.isRepeated = true
+        slice.dependsOnEarlierCommit = true
     }
 
     /// Returns the digest of the definition that each run was claimed with, despite later edits.

@@ -51,7 +51,7 @@ extension PostgresLeaseStore {
         guard !others.isEmpty else { return slice }
         let closed = try extend(&slice, with: [.closedRuns(where: "id=ANY($1)", [.texts(others)])])
         // The result for these runs depends on the earlier commit that closed them.
-        slice.isRepeated = closed[0].count > 0
+        slice.dependsOnEarlierCommit = closed[0].count > 0
         return slice
     }
 
@@ -94,7 +94,7 @@ extension PostgresLeaseStore {
             try reads[sessionIndex].add(&slice, results[sessionIndex])
             // If the session ended before this call, its runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isLaterBatch else {
-                slice.isRepeated = slice.model.sessions[session] != nil
+                slice.dependsOnEarlierCommit = slice.model.sessions[session] != nil
                 return slice
             }
             // Treat it as live, so that later batches can close its runs. Then add the other reads.

@@ -59,7 +59,7 @@ extension PostgresLeaseStore {
         let rows = try client.roundTrip(Self.batches(after: sequence - 1, limit: 1))
         slice.model.batches = try Self.batches(rows[0], rows[1])
         slice.model.requests[id] = .commit(UInt64(clamping: sequence))
-        slice.isRepeated = true
+        slice.dependsOnEarlierCommit = true
         return slice
     }
 

@@ -66,7 +66,7 @@ extension PostgresLeaseStore {
         var reader = PackedReader(packed)
         guard let outcome = unpack(&reader) else { throw Self.reused(id) }
         slice.model.requests[id] = outcome
-        slice.isRepeated = true
+        slice.dependsOnEarlierCommit = true
         return slice
     }
 
@@ -170,7 +170,7 @@ extension PostgresLeaseStore {
             .pendingStarts(where: isNext, values),
         ])
         // If the kill is already recorded, the result depends on an earlier commit.
-        slice.isRepeated = slice.model.runs[run]?.record.kill != nil
+        slice.dependsOnEarlierCommit = slice.model.runs[run]?.record.kill != nil
         return slice
     }
 }

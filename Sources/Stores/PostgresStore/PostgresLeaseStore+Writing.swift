@@ -160,7 +160,7 @@ extension PostgresLeaseStore {
         }
         if !decision.delta.isEmpty {
             try commit(decision, call, slice)
-        } else if slice.isRepeated || client.shared.isUnconfirmed {
+        } else if slice.dependsOnEarlierCommit || client.shared.isUnconfirmed {
             _ = try client.commit([Self.dummyWrite])
         } else if lockMode == .locking {
             client.rollBack()

@@ -23,7 +23,7 @@ struct Slice {
     /// The store's clock.
     var now = Instant.epoch
     /// Whether this request was already applied, so that its result depends on that commit.
-    var isRepeated = false
+    var dependsOnEarlierCommit = false
     /// The version (`turn`) of each job's row when it was read.
     var turns: [UID: Int64] = [:]
     /// The location (`ctid`) of each timer's row, which cannot change while the row is locked.

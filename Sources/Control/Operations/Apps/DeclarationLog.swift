@@ -101,7 +101,7 @@ struct DeclarationLog: Equatable {
         at now: Instant
     ) -> Bool {
         let silence = record.unlistedSeen.duration(to: now)
-        // A process without a name could be that worker itself; see `SpecConflict`.
+        // If the sender of `code` has no name, it may itself be the worker that no record names.
         guard let process = code.process, silence < Self.unlistedTimeout else { return false }
         let listed = Set(records.values.flatMap(\.senders.keys) + [process])
         return live.mayOmitWorker(after: silence)
@@ -148,15 +148,16 @@ struct DeclarationLog: Equatable {
         var jobs = code.specs.mapValues { _ in state }
         for name in contested.keys { jobs[name] = .contested }
         for name in code.refused.keys { jobs[name] = .refused }
-        // A reason may differ each time, so update it only with new states or a renewed `seen`.
-        if jobs != record.jobs || record.seen == now {
+        // A reason may differ each time, so it is updated only if the record changes anyway.
+        let wasJustRenewed = record.seen == now
+        if jobs != record.jobs || wasJustRenewed {
             let all = contested.merging(code.refused) { $1 }.sorted { $0.key < $1.key }
             let first = all.prefix(Self.reasonLimit).map { ($0.key, $0.value.shortReason) }
             record.reasons = Dictionary(uniqueKeysWithValues: first)
         }
         record.jobs = jobs
-        if record.contestedSince == .epoch { record.contestedSince = now }  // `.epoch`: none.
-        if contested.isEmpty { record.contestedSince = .epoch }
+        let conflictBegan = record.contestedSince == .epoch ? now : record.contestedSince
+        record.contestedSince = contested.isEmpty ? .epoch : conflictBegan  // `.epoch`: none.
         let isLasting = record.contestedSince.duration(to: now) >= grace
         let conflict = isLasting ? contested.min { $0.key < $1.key }?.value : nil
         let problem = state == .superseded ? nil : (code.refusalSummary ?? conflict)

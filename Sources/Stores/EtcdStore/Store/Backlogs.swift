@@ -15,7 +15,7 @@ struct Backlogs {
 
 extension EtcdLeaseStore {
     /// Loads all pending starts into `slice`, a partial store copy; returns the revision read.
-    func loadAllWaiting(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
+    func loadAllPendingStarts(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
         let known = backlogs
         var found = Backlogs()
         var range = KeyRange.all(under: keys.waiting, limit: Backlogs.pageSize)

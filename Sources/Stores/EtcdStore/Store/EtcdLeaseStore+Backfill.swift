@@ -64,7 +64,7 @@ extension EtcdLeaseStore {
             where (first...last).contains(summary.scheduledTime) { wanted.append(id) }
         }
         try await load(runs: wanted, into: &slice)
-        try await load(allWaitingFor: uid, into: &slice)
+        try await load(pendingStartsOf: uid, into: &slice)
         let start = keys.skip(of: uid, through: first)
         try await pages(under: keys.skips(of: uid), from: start, at: slice.revision) { entries in
             for entry in entries {

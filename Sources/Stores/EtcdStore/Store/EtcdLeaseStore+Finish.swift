@@ -145,7 +145,7 @@ extension EtcdLeaseStore {
         let jobs = Set(runs.map(\.record.key.job)).sorted()
         try await load(jobs: jobs, into: &slice)
         for run in runs { slice.model.add(run) }
-        try await load(firstWaitingFor: jobs, into: &slice)
+        try await load(firstPendingStartsOf: jobs, into: &slice)
     }
 
     // MARK: Runs of sessions that ended

@@ -27,11 +27,11 @@ extension EtcdLeaseStore {
         // One pass over all starts finds long backlogs in the cache, and saves a read for each job.
         let readsAll = query.jobs.count > 1
         if readsAll {
-            slice.revision = try await loadAllWaiting(into: &slice)
+            slice.revision = try await loadAllPendingStarts(into: &slice)
             try await load(jobs: query.jobs.sorted(), into: &slice)
         } else {
             slice.revision = try await read([.one(keys.counters)]).revision
-            try await load(waitingFor: Array(query.jobs), into: &slice)
+            try await load(jobsWithPendingStarts: Array(query.jobs), into: &slice)
         }
         let quotas = try await read([quotaRange], at: slice.revision).responses[0]
         try await loadQuotas(quotas, at: slice.revision, into: &slice)

@@ -139,7 +139,7 @@ extension EtcdLeaseStore {
             var slice = slice()
             try await load(jobs: [uid], into: &slice)
             try await load(runs: openRuns(of: uid, in: slice), into: &slice)
-            if slice.hasWaiting(uid) { try await load(allWaitingFor: uid, into: &slice) }
+            if slice.hasPendingStarts(uid) { try await load(pendingStartsOf: uid, into: &slice) }
             // `epoch` is the old one; the model adds 1, and derives the next fencing token from it.
             slice.model.epoch = epoch
             var model = slice.model

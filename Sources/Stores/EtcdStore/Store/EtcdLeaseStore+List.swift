@@ -98,9 +98,9 @@ extension EtcdLeaseStore {
         let deleted = Set(
             edits.filter { $0.change == .delete }.compactMap { slice.model.objects[$0.key]?.uid }
         )
-        try await load(firstWaitingFor: jobs.filter { !deleted.contains($0) }, into: &slice)
-        for uid in jobs where deleted.contains(uid) && slice.hasWaiting(uid) {
-            try await load(allWaitingFor: uid, into: &slice)
+        try await load(firstPendingStartsOf: jobs.filter { !deleted.contains($0) }, into: &slice)
+        for uid in jobs where deleted.contains(uid) && slice.hasPendingStarts(uid) {
+            try await load(pendingStartsOf: uid, into: &slice)
         }
     }
 

@@ -57,7 +57,7 @@ extension EtcdLeaseStore {
         return ids.sorted()
     }
 
-    func load(allWaitingFor uid: UID, into slice: inout EtcdSlice) async throws(StoreError) {
+    func load(pendingStartsOf uid: UID, into slice: inout EtcdSlice) async throws(StoreError) {
         var entries: [KeyEntry] = []
         try await allPages(under: keys.waiting(of: uid), at: slice.revision) { entries += $0 }
         for entry in entries { try add(waiting: entry, in: &slice) }
@@ -73,8 +73,11 @@ extension EtcdLeaseStore {
     }
 
     /// Loads at most one pending start per job, since most calls only ask whether any exists.
-    func load(firstWaitingFor jobs: [UID], into slice: inout EtcdSlice) async throws(StoreError) {
-        let busy = jobs.filter { slice.hasWaiting($0) }
+    func load(
+        firstPendingStartsOf jobs: [UID],
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        let busy = jobs.filter { slice.hasPendingStarts($0) }
         let ranges = busy.map { KeyRange.all(under: keys.waiting(of: $0), limit: 1) }
         for entry in try await read(ranges, at: slice.revision).responses.flatMap(\.entries) {
             try add(waiting: entry, in: &slice)

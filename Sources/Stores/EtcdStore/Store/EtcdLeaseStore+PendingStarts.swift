@@ -85,7 +85,7 @@ extension EtcdLeaseStore {
             return try mayHaveRuns(since: now, after: entries)
         }
         try await load(runs: ids, into: &slice)
-        try await load(allWaitingFor: uid, into: &slice)
+        try await load(pendingStartsOf: uid, into: &slice)
     }
 
     func closedRun(_ entry: KeyEntry) throws(StoreError) -> (id: RunID, summary: ClosedRunSummary) {
@@ -109,7 +109,9 @@ extension EtcdLeaseStore {
                 try await load(jobs: [uid], into: &slice)
                 guard slice.model.jobs[uid] != nil else { return run.record }
                 try await load(runs: [order.run], into: &slice)
-                if slice.hasWaiting(uid) { try await load(allWaitingFor: uid, into: &slice) }
+                if slice.hasPendingStarts(uid) {
+                    try await load(pendingStartsOf: uid, into: &slice)
+                }
                 let (model, record) = try await decide(on: &slice) { $0.kill(order) }
                 if try await writeOrWait(slice, model, writes, in: &turn) { return record }
             }
@@ -122,7 +124,7 @@ extension EtcdLeaseStore {
         try await ready()
         let now = gateway.clock
         var slice = slice()
-        let revision = try await loadAllWaiting(into: &slice)
+        let revision = try await loadAllPendingStarts(into: &slice)
         let due = slice.model.pending.values.lazy.map(\.pendingStart).filter { $0.notBefore <= now }
         let jobs = Set(due.map(\.key.job)).sorted()
         let jobReads = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
@@ -135,7 +137,7 @@ extension EtcdLeaseStore {
     package func pendingStarts(of job: UID) async throws(StoreError) -> [PendingStart] {
         try await ready()
         var slice = slice()
-        try await load(waitingFor: [job], into: &slice)
+        try await load(jobsWithPendingStarts: [job], into: &slice)
         return slice.model.pending.values.map(\.pendingStart)
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
@@ -147,9 +149,9 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         if case .repetitions(let jobs) = filter {
-            try await load(waitingFor: jobs, into: &slice)
+            try await load(jobsWithPendingStarts: jobs, into: &slice)
         } else {
-            slice.revision = try await loadAllWaiting(into: &slice)
+            slice.revision = try await loadAllPendingStarts(into: &slice)
         }
         let (all, limit) = (slice.model.pendingStarts(filter, limit: .max), bounded(limit))
         var live: [PendingStart] = []  // Filled beyond `limit`, to tell whether there are more.
@@ -162,11 +164,13 @@ extension EtcdLeaseStore {
         return PendingStartPage(live, limit: limit)
     }
 
-    /// Loads `jobs` with all their pending starts.
-    func load(waitingFor jobs: [UID], into slice: inout EtcdSlice) async throws(StoreError) {
+    func load(
+        jobsWithPendingStarts jobs: [UID],
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
         try await load(jobs: jobs, into: &slice)
-        for job in jobs where slice.hasWaiting(job) {
-            try await load(allWaitingFor: job, into: &slice)
+        for job in jobs where slice.hasPendingStarts(job) {
+            try await load(pendingStartsOf: job, into: &slice)
         }
     }
 
@@ -183,7 +187,7 @@ extension EtcdLeaseStore {
                 var slice = try slice(counters: first.responses[1], at: first.revision)
                 try add([job], [first.responses[0]], in: &slice)
                 guard slice.model.jobs[job] != nil else { return nil }
-                try await load(allWaitingFor: job, into: &slice)
+                try await load(pendingStartsOf: job, into: &slice)
                 let (model, cancelled) = try await decide(on: &slice) {
                     $0.cancel(start, of: job, by: author, at: gateway.clock)
                 }
@@ -199,7 +203,7 @@ extension RequestOutcomeValue {
     fileprivate func start(of id: RequestID, author: String) throws(StoreError) -> PendingStart {
         switch self {
         case .pendingStart(let start): return start
-        case .moved(let packed):
+        case .moved(let packed):  // The request was answered by the store that the cluster left.
             var reader = PackedReader(packed)
             guard let start = reader.pendingStart(author: author) else { throw .reused(id) }
             return start

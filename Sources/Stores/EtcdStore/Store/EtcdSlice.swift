@@ -47,7 +47,7 @@ struct EtcdSlice {
         .modified(keys.policy(uid), at: storedJobs[uid]?.policyRevision ?? 0)
     }
 
-    func hasWaiting(_ uid: UID) -> Bool { (storedJobs[uid]?.cursor?.waiting ?? 0) > 0 }
+    func hasPendingStarts(_ uid: UID) -> Bool { (storedJobs[uid]?.cursor?.waiting ?? 0) > 0 }
 }
 
 // MARK: - Adding what was read

@@ -31,20 +31,14 @@ struct ExecutorCall: Sendable {
 
     init(_ task: ExecutorTask, in context: TaskContext) throws(SpawnError) {
         let order = context.order
-        let (grant, id) = (order.grant, task.jobID(of: order.grant.key.job))
+        let grant = order.grant
+        let jobID = task.jobID(of: grant.key.job)
         (self.task, shard) = (task, grant.key.shard)
         (addresses, http) = (context.addresses, context.http)
-        (job, log) = (.of(id), .integer(ExecutorTask.logID(of: grant.run)))
-        let given = grant.inputs[ExecutorTask.paramInput].map(Value.string)
-        param = if let given { given } else { try order.filling(.string(task.param)) }
-        // Addresses are compared in pieces, so that a trailing slash makes no difference.
-        let wanted = grant.inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
-            $0.trimmed.split(separator: "/")
-        }
-        let known = JSON.parseIfValid(Array((grant.inputs[ExecutorTask.executorsInput] ?? "").utf8))
-        let all = (known?.object ?? [:]).map { Executor(address: $0, token: $1.string ?? "") }
-            .filter { wanted?.contains($0.address.split(separator: "/")) ?? true }
-            .sorted { $0.address < $1.address }
+        (job, log) = (.of(jobID), .integer(ExecutorTask.logID(of: grant.run)))
+        let ownParam = grant.inputs[ExecutorTask.paramInput].map(Value.string)
+        param = if let ownParam { ownParam } else { try order.filling(.string(task.param)) }
+        let all = Self.executors(in: grant.inputs)
         guard !all.isEmpty else {
             throw .forbidden("no executor of \(task.app) is registered; see rota worker list")
         }
@@ -54,22 +48,37 @@ struct ExecutorCall: Sendable {
             case .first, .idle: 0
             case .last: all.count - 1
             case .round: Int(grant.fence.rawValue)  // The fence rises with each run of the job.
-            case .hash: id
+            case .hash: jobID
             }
         executors = all.indices.map { all[(first + $0) % all.count] }
+    }
+
+    /// The registered executors by address; a run may ask for only some of them.
+    private static func executors(in inputs: [String: String]) -> [Executor] {
+        // Addresses are compared in pieces, so that a trailing slash makes no difference.
+        let requested = inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
+            $0.trimmed.split(separator: "/")
+        }
+        let json = Array((inputs[ExecutorTask.executorsInput] ?? "").utf8)
+        let tokensByAddress = JSON.parseIfValid(json)?.object ?? [:]
+        return tokensByAddress.map { Executor(address: $0, token: $1.string ?? "") }
+            .filter { requested?.contains($0.address.split(separator: "/")) ?? true }
+            .sorted { $0.address < $1.address }
     }
 
     /// The first executor that responds, or the first idle one if the task requires that.
     func choose() async -> Executor? {
         var fallbacks: [(executor: Executor, isFromExecutor: Bool)] = []
         for executor in executors {
-            let response = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
-            // `beat` is a liveness check. Accept any JSON; a refused run then gives the cause.
-            if task.pick == .idle ? response.isSuccess : response.body != .null { return executor }
-            // A non-JSON response (no `beat` there, or a proxy) counts if no executor does better.
-            if task.pick != .idle, response.status != nil {
-                fallbacks.append((executor, response.isFromExecutor))
+            if task.pick == .idle {
+                if await send("idleBeat", to: executor).isSuccess { return executor }
+                continue
             }
+            // `beat` is a liveness check. Accept any JSON; a refused run then gives the cause.
+            let response = await send("beat", to: executor)
+            if response.body != .null { return executor }
+            // A non-JSON response (no `beat` there, or a proxy) counts if no executor does better.
+            if response.status != nil { fallbacks.append((executor, response.isFromExecutor)) }
         }
         return (fallbacks.first(where: \.isFromExecutor) ?? fallbacks.first)?.executor
     }
