@@ -1,6 +1,6 @@
 // Decides how the end of a run is recorded, and whether another attempt follows.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// The store's decision about one report of a run's end.
 ///
@@ -96,6 +96,11 @@ extension Completion {
         case .open, .succeeded, .skipped, .killed: .final
         }
     }
+}
+
+extension RunState {
+    /// What this state counts as if no attempt follows; a run that was given back counts as killed.
+    package var asLastAttempt: Self { self == .returned ? .killed : self }
 }
 
 extension Lineage {

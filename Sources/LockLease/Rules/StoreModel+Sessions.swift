@@ -195,8 +195,7 @@ extension StoreModel {
         if completion.state != .returned { beginCooldown(after: run.record) }
         usePool(of: key.job, hasFreedSlot: true)
         if run.retry == nil {
-            // For the jobs that follow, a run that was given back for good was stopped.
-            let state = completion.state == .returned ? .killed : completion.state
+            let state = completion.state.asLastAttempt
             recordOutcome(
                 key,
                 run.record.cause,

@@ -101,10 +101,7 @@ extension LeaseStore {
         // An attempt that was claimed between the two reads is in neither of them.
         let last = try await runs(filter).max { $0.fence < $1.fence }
         if let last, !before.contains(where: { $0.id == last.id }) { return .running(last.id) }
-        if let last, !last.cause.isShard {
-            // A run that was given back and has no further attempt waiting counts as killed.
-            return .ended(last.state == .returned ? .killed : last.state, last)
-        }
+        if let last, !last.cause.isShard { return .ended(last.state.asLastAttempt, last) }
         // Otherwise the step of the shards decides; `passed` means that it ended without a run.
         guard let step = try await shardedStep(of: key), step.phase != .passed else { return nil }
         guard step.isFinished else { return last.map { .running($0.id) } ?? .waiting }
