@@ -150,10 +150,10 @@ import Vocabulary
             {
                 group.addTask {
                     let name = "node-\(place)"
-                    let grants = try await race(on: store, as: name, for: jobs, 15)
+                    let node = StoreFixture.node(name)
+                    let session = try await store.openSession(node, term: .seconds(10))
+                    let grants = try await race(on: store, as: name, session, for: jobs, 15)
                     // Each racer ends its own: by now all of its runs are open.
-                    let view = try await store.sessions().first { $0.node.name.text == name }
-                    let session = try #require(view?.id)
                     for grant in grants { try await fixture.finish(session, grant) }
                 }
             }

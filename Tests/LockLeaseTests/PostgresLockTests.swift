@@ -367,14 +367,7 @@ import Vocabulary
                 _ = try await stores[2].kill(order)
             }
         }
-        let grants = try await withThrowingTaskGroup(of: [Grant].self) { group in
-            for (index, store) in stores.enumerated() {
-                group.addTask {
-                    try await race(on: store, as: "node-\(index)", for: jobs, instants)
-                }
-            }
-            return try await group.reduce(into: []) { $0 += $1 }
-        }
+        let grants = try await race(among: stores, for: jobs, instants)
         editsAndKills.cancel()
         _ = await editsAndKills.result
         #expect(grants.count == jobs.count * instants)

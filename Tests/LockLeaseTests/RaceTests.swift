@@ -20,14 +20,7 @@ import Vocabulary
         clock.advance(by: .seconds(3_600))
         // Each job has this many scheduled times, a second apart.
         let instants = 50
-        let grants = try await withThrowingTaskGroup(of: [Grant].self) { group in
-            for (index, store) in stores.enumerated() {
-                group.addTask {
-                    try await race(on: store, as: "node-\(index)", for: jobs, instants)
-                }
-            }
-            return try await group.reduce(into: []) { $0 += $1 }
-        }
+        let grants = try await race(among: stores, for: jobs, instants)
         #expect(grants.count == jobs.count * instants)
         #expect(Set(grants.map(\.key)).count == grants.count)
         for job in jobs {
@@ -55,14 +48,36 @@ import Vocabulary
     }
 }
 
+/// Lets one node on each of `stores` race for `count` times of every job, and returns all grants.
+func race(
+    among stores: [any LeaseStore],
+    for jobs: [ObjectRecord],
+    _ count: Int
+) async throws -> [Grant] {
+    // All connect first. Otherwise one node could finish while the others are still connecting.
+    var sessions: [SessionID] = []
+    for (index, store) in stores.enumerated() {
+        let node = StoreFixture.node("node-\(index)")
+        sessions.append(try await store.openSession(node, term: .seconds(10)))
+    }
+    return try await withThrowingTaskGroup(of: [Grant].self) { group in
+        for (index, session) in sessions.enumerated() {
+            group.addTask {
+                try await race(on: stores[index], as: "node-\(index)", session, for: jobs, count)
+            }
+        }
+        return try await group.reduce(into: []) { $0 += $1 }
+    }
+}
+
 /// Claims every job's next instant, by one second each, until all have `count` of them.
 func race(
     on store: any LeaseStore,
     as name: String,
+    _ session: SessionID,
     for jobs: [ObjectRecord],
     _ count: Int
 ) async throws -> [Grant] {
-    let session = try await store.openSession(StoreFixture.node(name), term: .seconds(10))
     var grants: [Grant] = []
     var number = 0
     while !Task.isCancelled {
