@@ -141,8 +141,8 @@ package actor PostgresLogSink: LogSink {
             if let unconfirmedEnd, buffer.layout.storedEnd == unconfirmedEnd {
                 return unconfirmedEnd
             }
-            // Lines that are stored already are cut off only in the first attempt. If the log has
-            // grown since then, it has done so by another writer's lines, and not by these.
+            // Lines that are stored already are cut off only in the first attempt. Later growth to
+            // any end but `unconfirmedEnd` is taken to be another writer's.
             guard let newLines = trimmedBatch ?? buffer.layout.newLines(in: batch, at: offset)
             else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)

@@ -22,7 +22,7 @@ struct Slice {
     var model: StoreModel
     /// The store's clock.
     var now = Instant.epoch
-    /// Whether this request was already applied, so that its result depends on that commit.
+    /// Whether the result rests on an earlier commit, as that of a repeated request does.
     var dependsOnEarlierCommit = false
     /// The version (`turn`) of each job's row when it was read.
     var turns: [UID: Int64] = [:]
