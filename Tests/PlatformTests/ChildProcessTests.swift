@@ -219,9 +219,14 @@ final class ChildProcessTests: Sendable {
 
     @Test func `a paused child is blocked by its full pipe`() async throws {
         let watch = Watch()
-        let child = try spawn(.shell("head -c 1000000 /dev/zero; echo >&2"), watch)
+        // The child prints only once it has removed this file, so it cannot end before the pause.
+        let gate = NSTemporaryDirectory() + "rota-\(UUID().uuidString)"
+        let script = "until rm \(gate) 2>/dev/null; do sleep 0.01; done; head -c 1000000 /dev/zero"
+        let child = try spawn(.shell(script + "; echo >&2"), watch)
         child.pauseOutput()
         child.pauseOutput()  // Pauses do not nest: one `resumeOutput` ends both.
+        try #require(FileManager.default.createFile(atPath: gate, contents: nil))
+        try await requireEventually { !FileStore.exists(gate) }
         await settle()
         let before = watch.result.output[.out, default: []].count
         #expect(before < 1_000_000)
