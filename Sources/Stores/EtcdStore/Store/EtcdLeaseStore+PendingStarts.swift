@@ -164,6 +164,7 @@ extension EtcdLeaseStore {
         return PendingStartPage(live, limit: limit)
     }
 
+    /// Loads every one of `jobs`, together with any pending starts that it has.
     func load(
         jobsWithPendingStarts jobs: [UID],
         into slice: inout EtcdSlice
