@@ -113,7 +113,7 @@ struct LeaderElection {
         isVacant = mayBeNotifier || !leadership.liveNodes.contains(record.node)
         guard leadership.liveNodes.contains(me.text) else { return false }
         guard !mayBeNotifier else { return true }
-        let hasHandedOver = resigned(record, within: Self.handOverPause, at: wall)
+        let hasHandedOver = handedOver(record, within: Self.handOverPause, at: wall)
         let wasLastToHandOver =
             hasHandedOver && record.handOvers[me.text] == record.handOvers.values.max()
         // The hand-over has failed if the record still names no successor.
@@ -136,7 +136,7 @@ struct LeaderElection {
     func shouldHandOver(_ record: NotifierRecord, failing: Set<ObjectKey>, at now: Instant) -> Bool
     {
         let pause = handOverFailed ? Self.handOverPause : Self.shortestTerm
-        guard !resigned(record, within: pause, at: now) else { return false }
+        guard !handedOver(record, within: pause, at: now) else { return false }
         return topRanked.contains { node in
             guard node.name != me else { return false }
             if node.unfitness < unfitness { return true }
@@ -147,8 +147,11 @@ struct LeaderElection {
     }
 
     /// Whether this node handed over the leadership within the last `span`.
-    private func resigned(_ record: NotifierRecord, within span: Duration, at now: Instant) -> Bool
-    {
+    private func handedOver(
+        _ record: NotifierRecord,
+        within span: Duration,
+        at now: Instant
+    ) -> Bool {
         record.handOvers[me.text].map { $0.duration(to: now).magnitude < span } ?? false
     }
 }

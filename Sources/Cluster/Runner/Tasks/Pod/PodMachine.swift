@@ -288,8 +288,8 @@ struct PodMachine: Sendable {
         // Only this run may create the Pod, so it keeps trying for as long as the job allows.
         let keepsCreating = creation.isAllowed && !isStartOverdue(at: now)
         let isFailingLong = failingFor(at: now) >= Self.reportDelay
-        let isOutOfControl = max(heardAt.duration(to: now), killFailingFor) >= Self.silenceLimit
-        if mayHaveStarted, !keepsCreating, isFailingLong, isOutOfControl { return [.leave(why)] }
+        let shouldHandOver = max(heardAt.duration(to: now), killFailingFor) >= Self.silenceLimit
+        if mayHaveStarted, !keepsCreating, isFailingLong, shouldHandOver { return [.leave(why)] }
         // A wait for room in a quota is ordinary, and `start_within` ends it.
         let report = creation.isDue ? [] : reportIfBlocked(by: why, at: now)
         return reportWait(why) + report + [.pause(creation.limit(retries.next(), at: now))]
