@@ -44,6 +44,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Func
             item.add_marker(pytest.mark.timeout(0))
 
 
+def may_skip_in_ci(reason: str, user_id: int) -> bool:
+    """Only a user without root may skip a test, and only for lack of privileges."""
+    return user_id != 0 and any(words in reason for words in ("it needs root", "it needs the right to create cgroups"))
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
     report = yield
@@ -51,8 +56,9 @@ def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.Tes
         report.sections += [(f"Warnings of the cluster in {cluster.folder}", cluster.warnings()) for cluster in Cluster.running]
     if report.skipped and os.environ.get("CI"):
         _, _, reason = report.longrepr
-        report.outcome = "failed"
-        report.longrepr = f"In CI every test has to run. {reason}"
+        if not may_skip_in_ci(reason, os.geteuid()):
+            report.outcome = "failed"
+            report.longrepr = f"In CI every test has to run. {reason}"
     return report
 
 
