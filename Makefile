@@ -57,7 +57,7 @@ test-debian13: ; ./Tests/Machines/debian13
 # A cross-build for arm64, and clusters of it in an emulated machine; as root.
 test-arm64: ; ./Tests/Machines/arm64/test
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
-tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/Tests/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
+tsan: packages ; ./scripts/tsan
 # All that the tests need: the programs, the Swift tests, and a worker.
 build-tests: packages ; ./scripts/build-debug --product rotaPackageTests && ./scripts/build-debug --product protocol-worker
 # The benchmarks and tools, which the tests' build leaves out.
