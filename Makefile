@@ -52,7 +52,7 @@ test-nightly: ; ./scripts/test e2e --nightly
 test-released: ; ./scripts/test released $(PARTS)
 # Other people's servers and clients, containers, full disks, Helm and the tar file; as root.
 test-system: ; ./scripts/test system
-# The README's two commands in a fresh Debian 13, by a user without root; preparing that system needs root.
+# The README's two commands in a fresh Debian 13, by a user without root, and then the tests that need root; as root.
 test-debian13: ; ./Tests/Machines/debian13
 # A cross-build for arm64, and clusters of it in an emulated machine; as root.
 test-arm64: ; ./Tests/Machines/arm64/test

@@ -58,7 +58,7 @@ def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.Tes
         _, _, reason = report.longrepr
         if not may_skip_in_ci(reason, os.geteuid()):
             report.outcome = "failed"
-            report.longrepr = f"In CI every test has to run. {reason}"
+            report.longrepr = f"In CI a test may be skipped only for lack of root. {reason}"
     return report
 
 
