@@ -187,6 +187,9 @@ class Site:
         words += ["--cluster-key-file", f"{self.folder}/cluster.key"]
         words += ["--log-store-file", f"{self.folder}/store.url"] if self.keeps_logs_in_store else []
         words += self.authority_flags() if self.uses_authority else []
+        # Only an emulated machine sets this.
+        if member == "n1" and (term := os.environ.get("ROTA_OLD_DATA_SESSION_TERM")):
+            words += ["--session-term", term]
         with open(self.folder / f"{member}.log", "ab") as log:
             process = subprocess.Popen([self.programs / words[0], *words[1:]], env=self.environment, stdout=log, stderr=log)
         self.members[member] = process
