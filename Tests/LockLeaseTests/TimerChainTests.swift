@@ -1,17 +1,28 @@
 // Webhook deliveries that start a chain, on every store.
 
 import LockLease
+import Postgres
+import TestSupport
 import Testing
 import Vocabulary
 
 @Suite struct `A delivery to a job that others follow` {
+    private let chain: [String: Value] = [
+        "a": ["hook": ["verify": "token", "secret": "s"]], "b": ["after": ["a"]],
+    ]
+
+    /// Returns the chain with the deliveries "first" and "second", which came a second apart.
+    private func twoDeliveries(to flow: FlowFixture) async throws -> TimerFixture {
+        let timers = TimerFixture(flow)
+        try await timers.set("first", at: 0)
+        try await timers.set("second", at: 1)
+        timers.fixture.advance(to: 1)
+        return timers
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `starts the chain once, and waits for the one before it`(_ backEnd: BackEnd) async throws {
-        let timers = try await TimerFixture(
-            backEnd,
-            ["hook": ["verify": "token", "secret": "s"]],
-            besides: ["b": ["after": ["a"]]]
-        )
+        let timers = TimerFixture(try await FlowFixture(backEnd, chain))
         var flow = timers.flow
         flow.claimContext.needsInputs = true
         let bodies = ["first", String(repeating: "x", count: TimerData.hookByteLimit), "third"]
@@ -38,12 +49,36 @@ import Vocabulary
         #expect(try await flow.runs("b").count == 3)
     }
 
-    @Test func `gives a late retry its body, for as long as its timer is kept`() async throws {
-        let timers = try await TimerFixture(
-            .model,
-            ["hook": ["verify": "token", "secret": "s"]],
-            besides: ["b": ["after": ["a"]]]
+    @Test(arguments: BackEnd.allCases)
+    func `keeps its turn at a node that knows only a later one`(_ backEnd: BackEnd) async throws {
+        let timers = try await twoDeliveries(to: FlowFixture(backEnd, chain))
+        _ = try await timers.claim { claim in
+            claim.earliest = StoreFixture.at(1)
+            claim = claim.under(nil, leadsChain: true)
+        }
+        #expect(try await timers.flow.claimDue("a").map(\.cause) == [.webhook(TimerKey("first"))])
+    }
+
+    /// A repetition of the delivery locks its row, and so does another node's claim.
+    @Test(.tags(.integration))
+    func `keeps its turn while its row is locked in PostgreSQL`() async throws {
+        let server = try PostgresFixture()
+        let fixture = try StoreFixture { _ in StorePair(store: server.store, other: server.other) }
+        let timers = try await twoDeliveries(to: FlowFixture(on: fixture, chain))
+        server.clock.advance(by: .seconds(1))
+        let holder = try server.connection()
+        try holder.execute(
+            "BEGIN; SELECT FROM timer WHERE key='first' FOR UPDATE",
+            until: PostgresFixture.soon
         )
+        #expect(try await !timers.claim().hasStartedChains)
+        try holder.execute("ROLLBACK", until: PostgresFixture.soon)
+        #expect(try await timers.claim().hasStartedChains)
+        #expect(try await timers.flow.claimDue("a").map(\.cause) == [.webhook(TimerKey("first"))])
+    }
+
+    @Test func `gives a late retry its body, for as long as its timer is kept`() async throws {
+        let timers = TimerFixture(try await FlowFixture(.model, chain))
         var flow = timers.flow
         flow.claimContext.needsInputs = true
         var times: [Instant] = []

@@ -20,6 +20,8 @@ struct TimerFixture {
         flow = try await FlowFixture(backEnd, others.merging(["a": spec]) { $1 })
     }
 
+    init(_ flow: FlowFixture) { self.flow = flow }
+
     var revision: Revision { flow.jobs["a"]?.revision ?? .zero }
 
     mutating func edit(_ spec: Value = [:], isPaused: Bool = false) async throws {

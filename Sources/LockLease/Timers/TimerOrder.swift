@@ -289,11 +289,11 @@ package struct TimerClaim: Equatable, Sendable {
 
     /// The claim with the job's `settings`.
     ///
-    /// For a job that `leadsChain`, it takes all buckets, so that deliveries start in their order.
+    /// If the job `leadsChain`, it covers all buckets and times, so that deliveries start in order.
     package func under(_ settings: TimerSpec?, leadsChain: Bool = false) -> Self {
         modified(self) {
             ($0.deadline, $0.groupLimit) = (settings?.deadline, settings?.groupLimit ?? groupLimit)
-            if leadsChain { $0.buckets = .all }
+            if leadsChain { ($0.buckets, $0.earliest) = (.all, .epoch) }
         }
     }
 

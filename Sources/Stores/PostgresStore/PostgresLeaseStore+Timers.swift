@@ -185,6 +185,10 @@ extension PostgresLeaseStore {
         let requestedAt = ContinuousClock.now
         // Result 4 is that of `limitedTenants`, the fifth of `reads`.
         let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
+        let chains = orders.filter {
+            $0.claim != nil && slice.model.jobs[$0.job]?.cursor.hasFollowers == true
+        }
+        if !chains.isEmpty { try extend(&slice, with: chains.map { .deliveryOrder(of: $0.job) }) }
         if !slice.model.groupTurns.isEmpty { try loadGroups(for: grouped, into: &slice) }
         keepAsBasis(slice, for: orders[0], requestedAt: requestedAt)
         let large = Set(slice.model.timers.values.lazy.filter(\.isLarge).map(\.id.job))
@@ -222,6 +226,17 @@ extension SliceRead {
                 let own = isShared ? byJob[order.job, default: []] : timers
                 try slice.model.add(TimerPage(own, isCut: cut.contains(order.job)), for: order)
             }
+        }
+    }
+
+    /// Drops the timers of `job` from a claim that has skipped the oldest one because of a lock.
+    ///
+    /// Otherwise a later delivery would start the job's chain before an earlier one.
+    static func deliveryOrder(of job: UID) -> Self {
+        Self(step: TimerStatements.oldestWaitingKey(of: job)) { slice, rows in
+            let oldest = try rows.all("a timer") { TimerID(TimerKey($0.text()), of: job) }.first
+            guard let oldest, slice.model.timers[oldest] == nil else { return }
+            slice.model.timers = slice.model.timers.filter { $0.key.job != job }
         }
     }
 

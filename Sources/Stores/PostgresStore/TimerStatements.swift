@@ -154,6 +154,15 @@ enum TimerStatements {
         by: "at, mark"
     )
 
+    /// Reads the key of the first waiting timer of `job`, even if somebody else has locked it.
+    static func oldestWaitingKey(of job: UID) -> Step {
+        let sql = """
+            SELECT key FROM timer WHERE job=$1 AND state=\(TimerState.waiting.code)
+            ORDER BY at, mark LIMIT 1
+            """
+        return Step(sql, [.text(job)])
+    }
+
     static func parameters(ofClaims orders: [TimerOrder], clock: Parameter) -> [Parameter] {
         let claims = orders.compactMap(\.claim)
         return [
