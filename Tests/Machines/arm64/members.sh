@@ -3,6 +3,8 @@
 # shellcheck source=../checking.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../checking.sh"
 declare -A pids
+# Emulated processors are so slow that a session needs more time.
+session_term=30s
 
 # member NAME ADDRESS PORT COMMAND...: serves HTTP on the port, and gossips 100 above it.
 member() {
@@ -11,8 +13,7 @@ member() {
     pids[$1]=$!
 }
 master() { member "$1" "$2" "$3" rota-master serve "${@:4}"; }
-# Emulated processors are so slow that a session needs more time.
-node() { member "$1" "$2" "$3" rota-node --session-term 30s --grace 5s "${@:4}"; }
+node() { member "$1" "$2" "$3" rota-node --session-term "$session_term" --grace 5s "${@:4}"; }
 
 # found_cluster URL: makes the store, the key, and a token for `rota`.
 found_cluster() {
