@@ -5,6 +5,7 @@ The troubles of jobs share a cluster, with a tenant each. Those of members and s
 """
 
 import contextlib
+import json
 import os
 import signal
 import sqlite3
@@ -206,9 +207,14 @@ def timer_hangs(tenant: Tenant) -> Row:
 
 
 def catch_up_stuck(tenant: Tenant) -> Row:
-    tenant.add(fetch={"shell": "true", "schedule": "@every 4s"}, convert={"shell": "true", "after": "fetch"})
-    tenant.rota("window", "add", "convert", "--for", "20s", "--catch-up")
-    tenant.rota("job", "set", "fetch", "serial=true")
+    tenant.add(fetch={"shell": "true", "serial": True}, convert={"shell": "true", "after": "fetch"})
+    window = json.loads(tenant.rota("window", "add", "convert", "--for", "1h", "--catch-up", "-o", "json"))["id"]
+    # Both runs stop at `convert`, and the second overwrites the data of the first.
+    for count in 1, 2:
+        tenant.start("fetch")
+        eventually(lambda: tenant.states("fetch") == ["succeeded"] * count, what="fetch has ended")
+    tenant.rota("window", "rm", window, "--yes")
+    tenant.rota("job", "set", "fetch", "schedule=@every 4s")
     return row("a window cannot catch up", tenant, "overdue", "convert")
 
 
