@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from harness.cluster import PROGRAMS, STORES
-from harness.old_data_site import DATA, LARGE_BODY, NEW_HOST_PORT, OPENED_AT, Site, numbers_of, until
+from harness.old_data_site import DATA, EMULATOR_SESSION_TERM, LARGE_BODY, NEW_HOST_PORT, OPENED_AT, Site, numbers_of, until
 from harness.store_move import TARGETS, Move, server
 
 RELEASES = sorted(folder.name for folder in DATA.iterdir() if folder.is_dir())
@@ -186,11 +186,18 @@ def check_worker_gets_its_run(site: Site, record: Record) -> None:
         assert answer.ok, answer.text
         return answer.json()["runs"]
 
-    offer = until("a run is offered", lambda: call("poll", {"handlers": ["close"], "wait_ms": 5000}))[0]
-    assert offer["payload"] == {"month": 2}, offer
-    for state in "started", "succeeded":
-        call("report", {"runs": [{"run": offer["run"], "fence": offer["fence"], "state": state}]})
-    site.await_states("billing/close", "succeeded")
+    def report(offer: Record, state: str) -> Any:
+        return call("report", {"runs": [{"run": offer["run"], "fence": offer["fence"], "state": state}]})[offer["run"]]
+
+    # An emulated node can be so busy that an offer expires before it reads the report. It then gives the run back, and offers it again.
+    for expired in range(3 if EMULATOR_SESSION_TERM else 1):
+        offer = until("a run is offered", lambda: call("poll", {"handlers": ["close"], "wait_ms": 5000}))[0]
+        assert offer["payload"] == {"month": 2}, offer
+        if report(offer, "started")["go"]:
+            report(offer, "succeeded")
+            site.await_states("billing/close", *["returned"] * expired, "succeeded")
+            return
+    pytest.fail("the worker was not allowed to begin")
 
 
 def check_incident_closes(site: Site) -> None:

@@ -39,6 +39,8 @@ GOSSIP_PORTS = {"m1": 7743, "n1": 7744}
 NEW_HOST_PORT = 7750
 # The largest body that a webhook takes.
 LARGE_BODY = "".join(f"line {number % 100}: größe\n" for number in range(60_000)).encode().ljust(1 << 20, b".")
+# Only an emulated machine sets this.
+EMULATOR_SESSION_TERM = os.environ.get("ROTA_OLD_DATA_SESSION_TERM")
 
 Answer = TypeVar("Answer")
 
@@ -187,9 +189,8 @@ class Site:
         words += ["--cluster-key-file", f"{self.folder}/cluster.key"]
         words += ["--log-store-file", f"{self.folder}/store.url"] if self.keeps_logs_in_store else []
         words += self.authority_flags() if self.uses_authority else []
-        # Only an emulated machine sets this.
-        if member == "n1" and (term := os.environ.get("ROTA_OLD_DATA_SESSION_TERM")):
-            words += ["--session-term", term]
+        if member == "n1" and EMULATOR_SESSION_TERM:
+            words += ["--session-term", EMULATOR_SESSION_TERM]
         with open(self.folder / f"{member}.log", "ab") as log:
             process = subprocess.Popen([self.programs / words[0], *words[1:]], env=self.environment, stdout=log, stderr=log)
         self.members[member] = process
