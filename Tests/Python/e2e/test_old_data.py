@@ -190,12 +190,12 @@ def check_worker_gets_its_run(site: Site, record: Record) -> None:
         return call("report", {"runs": [{"run": offer["run"], "fence": offer["fence"], "state": state}]})[offer["run"]]
 
     # An emulated node can be so busy that an offer expires before it reads the report. It then gives the run back, and offers it again.
-    for expired in range(3 if EMULATOR_SESSION_TERM else 1):
+    for _ in range(3 if EMULATOR_SESSION_TERM else 1):
         offer = until("a run is offered", lambda: call("poll", {"handlers": ["close"], "wait_ms": 5000}))[0]
         assert offer["payload"] == {"month": 2}, offer
         if report(offer, "started")["go"]:
             report(offer, "succeeded")
-            site.await_states("billing/close", *["returned"] * expired, "succeeded")
+            site.await_states("billing/close", "succeeded")
             return
     pytest.fail("the worker was not allowed to begin")
 

@@ -250,7 +250,8 @@ class Site:
         seen: list[dict[str, Any]] = []
 
         def are_there() -> bool:
-            seen[:] = self.runs(job, tenant)
+            # An emulated node may be too slow to begin a run in time. It then gives the run back, and another attempt follows.
+            seen[:] = [run for run in self.runs(job, tenant) if not (EMULATOR_SESSION_TERM and run["state"] == "returned")]
             return sorted(run["state"] for run in seen) == sorted(states)
 
         try:
