@@ -187,7 +187,8 @@ def check_worker_gets_its_run(site: Site, record: Record) -> None:
         return answer.json()["runs"]
 
     def report(offer: Record, state: str) -> Any:
-        return call("report", {"runs": [{"run": offer["run"], "fence": offer["fence"], "state": state}]})[offer["run"]]
+        item = {"run": offer["run"], "fence": offer["fence"], "state": state}
+        return until("the node has decided", lambda: call("report", {"runs": [item]}).get(offer["run"]))
 
     # An emulated node can be so busy that an offer expires before it reads the report. It then gives the run back, and offers it again.
     for _ in range(3 if EMULATOR_SESSION_TERM else 1):
