@@ -248,16 +248,17 @@ class Site:
     def await_states(self, job: str, *states: str, tenant: str = "default") -> list[dict[str, Any]]:
         """The runs of a job, once they are in these states, in any order."""
         seen: list[dict[str, Any]] = []
+        # An emulated node may be too slow to begin a run in time. It then gives the run back, and another attempt follows.
+        ignored_state = "returned" if EMULATOR_SESSION_TERM and states else None
 
         def are_there() -> bool:
-            # An emulated node may be too slow to begin a run in time. It then gives the run back, and another attempt follows.
-            seen[:] = [run for run in self.runs(job, tenant) if not (EMULATOR_SESSION_TERM and run["state"] == "returned")]
+            seen[:] = [run for run in self.runs(job, tenant) if run["state"] != ignored_state]
             return sorted(run["state"] for run in seen) == sorted(states)
 
         try:
             until(f"{job} has runs that are {states}", are_there)
         except AssertionError as error:
-            raise AssertionError(f"{error}; it has {seen}") from None
+            raise AssertionError(f"{error}; it has {self.runs(job, tenant)}") from None
         return seen
 
     def observe(self, path: str) -> Any:
