@@ -214,7 +214,7 @@ def catch_up_stuck(tenant: Tenant) -> Row:
         tenant.start("fetch")
         eventually(lambda: tenant.states("fetch") == ["succeeded"] * count, what="fetch has ended")
     tenant.rota("window", "rm", window, "--yes")
-    # The trouble must stay, and be told only once, although the chain is busy now and then.
+    # The trouble must be listed and told although the chain is busy now and then.
     tenant.rota("job", "set", "fetch", "schedule=@every 4s")
     return row("a window cannot catch up", tenant, "overdue", "convert")
 
