@@ -217,6 +217,9 @@ import Vocabulary
         let report = try await runFixture.run(order)
         #expect(report.state == .failed)
         #expect(report.reason.contains("its secrets total 1105000 bytes"))
-        #expect(try await runFixture.log(of: order) == ["note \(report.reason)"])
+        // Reading that much can take over a second, and a note on the slow start then comes first.
+        let log = try await runFixture.log(of: order)
+        let afterStart = log.drop { $0.hasPrefix("note its start is held up by ") }
+        #expect(Array(afterStart) == ["note \(report.reason)"])
     }
 }
