@@ -328,6 +328,8 @@ def kill_at_random(cluster: Cluster, database: ShopDatabase, shop: Processes, ou
             time.sleep(outage_seconds)
             for member in "m1", "n1", "n2":
                 cluster.testnet("start", member)
+    # The store may have been killed last, and still be recovering.
+    eventually(lambda: cluster.session.get(f"{cluster.url}/v1/jobs/send-mail/timers").ok, seconds=120, what="the store answers")
     return kills
 
 
