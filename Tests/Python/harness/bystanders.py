@@ -6,6 +6,7 @@ import resource
 import subprocess
 import time
 from collections.abc import Callable, Iterator
+from datetime import UTC, datetime
 
 from harness.cluster import Cluster, eventually
 from harness.troubles import ANY_EXIT
@@ -32,6 +33,14 @@ class Bystander:
         self.keys.append(f"key-{len(self.keys)}")
         self.cluster.ask("POST", f"jobs/{self.name}/timers:batch", {"items": [{"key": self.keys[-1], "in": "0s"}]}, tenant=self.tenant)
 
+    def explain_gaps(self) -> str:
+        """What `rota why` says of each scheduled time that has left no line."""
+        times = self.times()
+        missing = [datetime.fromtimestamp(at, UTC) for at in range(times[0], times[-1], PERIOD_SECONDS) if at not in times]
+        why = "--tenant", self.tenant, "why", self.name, "--at"
+        answers = [self.cluster.rota(*why, f"{at:%FT%TZ}", codes=ANY_EXIT) for at in missing]
+        return "\n".join([f"{self.tenant}/{self.name} has run for {times}", *answers])
+
     def check(self) -> None:
         """Waits for two more scheduled times; then each time and each timer must have run once, and all logs must be there."""
         until = time.time() + PERIOD_SECONDS
@@ -43,7 +52,7 @@ class Bystander:
         who = f"{self.tenant}/{self.name}"
         eventually(lambda: max(self.times(), default=0) > until, 60, f"{who} runs on its schedule")
         eventually(lambda: len(timers()) >= len(self.keys), 60, f"the timers of {who} run")
-        assert {later - earlier for earlier, later in itertools.pairwise(self.times())} == {PERIOD_SECONDS}, who
+        assert {later - earlier for earlier, later in itertools.pairwise(self.times())} == {PERIOD_SECONDS}, self.explain_gaps()
         assert timers() == sorted(self.keys), who
         runs = list(self.cluster.all("runs", job=self.name, tenant=self.tenant))
         assert {run["state"] for run in runs} <= {"succeeded", "running", "returned"}, who
