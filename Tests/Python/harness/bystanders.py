@@ -38,7 +38,7 @@ class Bystander:
         times = self.times()
         missing = [datetime.fromtimestamp(at, UTC) for at in range(times[0], times[-1], PERIOD_SECONDS) if at not in times]
         why = "--tenant", self.tenant, "why", self.name, "--at"
-        answers = [self.cluster.rota(*why, f"{at:%FT%TZ}", codes=ANY_EXIT) for at in missing]
+        answers = [self.cluster.rota(*why, f"{at:%FT%TZ}", codes=ANY_EXIT) + self.cluster.notes for at in missing]
         return "\n".join([f"{self.tenant}/{self.name} has run for {times}", *answers])
 
     def check(self) -> None:
