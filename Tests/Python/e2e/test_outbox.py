@@ -329,7 +329,8 @@ def kill_at_random(cluster: Cluster, database: ShopDatabase, shop: Processes, ou
             for member in "m1", "n1", "n2":
                 cluster.testnet("start", member)
     # The store may have been killed last, and still be recovering.
-    eventually(lambda: cluster.session.get(f"{cluster.url}/v1/jobs/send-mail/timers").ok, seconds=120, what="the store answers")
+    timers = f"{cluster.url}/v1/jobs/send-mail/timers"
+    eventually(lambda: cluster.session.get(timers).status_code != 503, seconds=120, what="the store answers")
     return kills
 
 
