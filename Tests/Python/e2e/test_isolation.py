@@ -34,16 +34,15 @@ class Scene:
         self.bystanders += [Bystander(self.cluster, tenant) for tenant in ("default", "bank")]
         eventually(lambda: all(bystander.times() for bystander in self.bystanders), what="the bystanders run")
 
-    def begin_with_worker(self, slots: int | None = None, **spec: object) -> None:
-        """Begins with a third bystander, which has `spec` and shares a worker with the offender."""
+    def begin_with_worker(self, **settings: str) -> None:
+        """Begins with a third bystander, which shares a worker with the offender."""
         cluster = self.cluster
-        settings = {"SLOTS": str(slots)} if slots else {}
         settings |= {"ROTA_TOKEN": cluster.worker_token("app"), "ROTA_URL": cluster.url_of("n1")}
         settings |= {"PYTHONPATH": str(ROOT / "clients/python"), "EFFECTS": str(cluster.folder / "default-note.effects")}
         program = [sys.executable, "-B", str(FIXTURES / "hanging_worker.py")]
         worker = self.stack.enter_context(subprocess.Popen(program, env=settings))
         self.stack.callback(worker.kill)
-        self.bystanders.append(Bystander(cluster, "default", "note", spec | {"worker": {"app": "app", "handler": "note"}}))
+        self.bystanders.append(Bystander(cluster, "default", "note", {"worker": {"app": "app", "handler": "note"}}))
         self.begin()
 
     def start(self, job: str = "hog", **spec: object) -> None:
@@ -147,9 +146,7 @@ def handlers_that_hang(scene: Scene) -> list[str]:
 
 
 def runs_in_workers_taken(scene: Scene) -> list[str]:
-    # The bystander's run reaches the worker behind those that were claimed before it. On a slow machine that takes longer than its
-    # period, and by default its next time would be skipped as an overlap.
-    scene.begin_with_worker(slots=5000, overlap="queue")
+    scene.begin_with_worker(SLOTS="5000")
     scene.set_timers(4500, worker={"app": "app", "handler": "hang"})
     eventually(lambda: scene.cluster.ask("GET", "cluster")["running"] >= 3500 or time.sleep(1), 300, "the offender has its runs")
     return ["of hog"]

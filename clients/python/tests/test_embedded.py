@@ -22,7 +22,7 @@ sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
 from fake_node import FakeNode, FakeRun, eventually  # noqa: E402
 from rota_worker import Cancelled, Failed, Jobs, Outcome, Refused, Run, RunLogHandler, Skip, Timers, Worker  # noqa: E402
 from rota_worker._logs import log  # noqa: E402
-from rota_worker._work_loop import STOPPED, end_after, retry_seconds  # noqa: E402
+from rota_worker._work_loop import STOPPED, WorkLoop, end_after, retry_seconds  # noqa: E402
 
 KILL = {"go": True, "cancel": "killed by li", "grace_ms": 600_000}
 EXITING = """
@@ -294,6 +294,53 @@ class OnTheCallersLoop(EmbeddedCase):
             self.assertEqual(run.mock_calls, [])
 
         self.serve(check)
+
+
+class Burst(EmbeddedCase):
+    """One job has many runs, and the start of their first thread takes until `gate` is set."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.gate = threading.Event()
+        self.begun: list[str] = []
+        self.worker = Worker("shop", slots=200, url=self.node.url, token="right", grace=600)
+        for handler in "burst", "other":
+            self.worker.on(handler)(lambda run: self.begun.append(run.id))
+        start_thread = WorkLoop._in_thread
+
+        def start_slowly(loop: WorkLoop, run: Run, call: Callable[[], None]) -> None:
+            if run.job == "burst":
+                self.gate.wait()
+            start_thread(loop, run, call)
+
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        stack.enter_context(mock.patch.object(WorkLoop, "_in_thread", start_slowly))
+        self.runs = [self.node.offer("burst") for _ in range(150)]
+        stack.enter_context(self.worker)
+        stack.callback(self.gate.set)
+        self.runs[-1].wait_for_reports(3)
+
+    def assert_only_the_succeeded_have_begun(self) -> None:
+        self.gate.set()
+        runs = self.node.book.runs
+        self.assertCountEqual(self.begun, [name for name, run in runs.items() if run.wait_for_end()["state"] == "succeeded"])
+
+    def test_holds_up_no_other_job(self) -> None:
+        self.assertEqual(self.node.offer("other").wait_for_end()["state"], "succeeded")
+        self.assert_only_the_succeeded_have_begun()
+        self.assertEqual(len(self.begun), 151)
+
+    def test_a_run_that_is_killed_while_it_waits_for_its_thread_does_not_begin(self) -> None:
+        self.runs[-1].word = KILL
+        self.assertEqual(self.runs[-1].wait_for_end()["state"], "cancelled")
+        self.assert_only_the_succeeded_have_begun()
+
+    def test_a_stop_gives_back_the_runs_that_wait_for_their_threads(self) -> None:
+        assert self.worker._work
+        self.worker._work.leave()
+        self.assertLessEqual(STOPPED.items(), self.runs[-1].wait_for_end().items())
+        self.assert_only_the_succeeded_have_begun()
 
 
 class Faults(EmbeddedCase):
