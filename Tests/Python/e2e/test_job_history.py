@@ -158,9 +158,10 @@ def test_every_job_of_a_chain_names_the_step_that_holds_it_up(cluster: Cluster, 
     eventually(lambda: times(cluster, "filler", "running"))
     chains = {name: [f"{name}-{serial:d}-{step}" for step in "abc"] for name in OBSTACLES}
     for name, (first, middle, last) in chains.items():
-        start = {"schedule": "@every 2s", "serial": serial, "shell": "true"}
-        cluster.add({first: start, middle: OBSTACLES[name][0] | {"after": first}, last: {"after": middle, "shell": "true"}})
+        cluster.add({first: {"shell": "true"}, middle: OBSTACLES[name][0] | {"after": first}, last: {"after": middle, "shell": "true"}})
+    # The pause comes before the schedules: a start that is already waiting is not skipped, and would keep a serial chain busy.
     cluster.rota("job", "pause", chains["pause"][1])
+    cluster.add({first: {"schedule": "@every 2s", "serial": serial, "shell": "true"} for first, _, _ in chains.values()})
     for name, (first, middle, last) in chains.items():
         words = OBSTACLES[name][1]
         named = f"{middle}, which is .*{words}"
