@@ -14,6 +14,7 @@ import threading
 import time
 import traceback
 import uuid
+from collections import Counter
 from collections.abc import Callable
 
 from ._errors import Cancelled, Failed, Later, Refused, Skip, UnreadablePayload
@@ -32,8 +33,8 @@ REPORT_SECONDS = 3
 # The watch looks every 50 ms. If it comes this late, the other threads have not run either.
 STALL_SECONDS = 0.25
 HEALTHY_SECONDS = 60
-# The most threads of one job that are started between two reports. Each start waits until the new thread runs.
-THREADS_BETWEEN_REPORTS = 64
+# The most threads that the reporting thread starts itself after one answer. Each start waits until the new thread runs.
+THREADS_PER_REPORT = 64
 # The end of a run that a stop gives back, so that another worker repeats it.
 STOPPED: Object = {"state": "cancelled", "why": "stop"}
 
@@ -348,6 +349,7 @@ class WorkLoop:
         with self._changed:
             if offers or len(self._open) >= self._slots:
                 self._healthy_until = clock() + HEALTHY_SECONDS
+            waiting = {run.id for run, _, _ in sent if not run._has_begun}
             for run, size, is_all in sent:
                 run._is_unanswered = run.id not in words
                 if word := words.get(run.id):
@@ -359,7 +361,7 @@ class WorkLoop:
             self._take(offers)
             if has_backlog and not offers and len(self._open) < self._slots:
                 self._has_backlog = False
-            self._begin([run for run, _, _ in sent if not run._has_begun and words.get(run.id)])
+            self._begin([run for run, _, _ in sent if run._has_begun and run.id in waiting])
             self._changed.notify_all()
         self._news.wait(pause)
 
@@ -378,38 +380,36 @@ class WorkLoop:
                 self._news.set()
         # Only after the cancellation: a handler that waits for its lease goes on from here.
         run._lease_end = lease_end
+        if word["go"] and not run._has_begun and not run._end and not self._left_at and clock() < lease_end:
+            run._has_begun = True
 
     def _begin(self, runs: list[Run]) -> None:
-        """Starts the handlers of runs that a node has answered for: each in a thread, or all async ones with one call to their loop."""
-        loop, on_loop = None, []
-        by_job: dict[str, list[Run]] = {}
+        """Starts each handler in a thread, or all async ones with one call to their event loop."""
+        loop, on_loop, in_threads = None, [], []
         for run in runs:
-            if not (found := self._handlers.loop_for(run._offer["handler"], self.loop)):
-                by_job.setdefault(run.job, []).append(run)
-            elif self._mark_begun(run):
+            if found := self._handlers.loop_for(run._offer["handler"], self.loop):
                 loop = found
                 on_loop.append(run)
+            else:
+                in_threads.append(run)
         if loop:
             loop.call_soon_threadsafe(self._create_tasks, loop, on_loop)
-        for of_job in by_job.values():
-            if len(of_job) <= THREADS_BETWEEN_REPORTS:
-                self._start_threads(of_job)
-            else:
-                # A burst can take seconds to start, and must not hold up the other jobs or the renewal of leases.
-                threading.Thread(target=self._guard, args=[self._start_threads, of_job], daemon=True).start()
+        if len(in_threads) <= THREADS_PER_REPORT:
+            self._start_threads(in_threads)
+        else:
+            # A burst can take seconds to start, and must not hold up later runs or the renewal of leases.
+            threading.Thread(target=self._guard, args=[self._start_threads, in_threads], daemon=True).start()
 
     def _start_threads(self, runs: list[Run]) -> None:
-        for run in runs:
-            if self._mark_begun(run):
-                self._in_thread(run, functools.partial(self._handlers.call, run._offer["handler"], run, self.loop))
+        """Starts the jobs with the fewest runs first, so that none waits behind another's burst."""
+        counts = Counter(run.job for run in runs)
+        for run in sorted(runs, key=lambda run: counts[run.job]):
+            self._in_thread(run, functools.partial(self._call_handler, run))
 
-    def _mark_begun(self, run: Run) -> bool:
-        """Returns whether the caller is to start the handler now, which is true at most once for each run."""
-        with self._changed:
-            if run._has_begun or run._end or run._is_disowned or self._left_at or run._lease_end <= clock():
-                return False
-            run._has_begun = True
-            return True
+    def _call_handler(self, run: Run) -> None:
+        # The run may have been cancelled, or its lease may have ended, while it waited for its thread.
+        run.check()
+        self._handlers.call(run._offer["handler"], run, self.loop)
 
     def _create_tasks(self, loop: asyncio.AbstractEventLoop, runs: list[Run]) -> None:
         for run in runs:

@@ -297,7 +297,7 @@ class OnTheCallersLoop(EmbeddedCase):
 
 
 class Burst(EmbeddedCase):
-    """One job has many runs, and the start of their first thread takes until `gate` is set."""
+    """The worker gets 150 runs of one job at once, and then one of another. The former get no threads until `gate` is set."""
 
     def setUp(self) -> None:
         super().setUp()
@@ -316,31 +316,38 @@ class Burst(EmbeddedCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         stack.enter_context(mock.patch.object(WorkLoop, "_in_thread", start_slowly))
-        self.runs = [self.node.offer("burst") for _ in range(150)]
+        self.burst = [self.node.offer("burst") for _ in range(150)]
+        self.other = self.node.offer("other")
         stack.enter_context(self.worker)
         stack.callback(self.gate.set)
-        self.runs[-1].wait_for_reports(3)
+        self.burst[-1].wait_for_reports(3)
 
-    def assert_only_the_succeeded_have_begun(self) -> None:
+    def assert_each_runs_once(self, but: list[FakeRun]) -> None:
         self.gate.set()
-        runs = self.node.book.runs
-        self.assertCountEqual(self.begun, [name for name, run in runs.items() if run.wait_for_end()["state"] == "succeeded"])
+        runs = [run for run in self.node.book.runs.values() if run not in but]
+        self.assertEqual({run.wait_for_end()["state"] for run in runs}, {"succeeded"})
+        self.worker.close()
+        self.assertCountEqual(self.begun, [run.offer["run"] for run in runs])
 
-    def test_holds_up_no_other_job(self) -> None:
-        self.assertEqual(self.node.offer("other").wait_for_end()["state"], "succeeded")
-        self.assert_only_the_succeeded_have_begun()
-        self.assertEqual(len(self.begun), 151)
+    def test_holds_up_neither_another_job_nor_the_reports(self) -> None:
+        self.other.wait_for_end()
+        self.node.offer("other").wait_for_end()
+        # A runner that has restarted would refuse a run that still asks to start.
+        self.assertEqual({item["state"] for item in self.node.sent("report")[-1].body["runs"][:150]}, {"running"})
+        self.assert_each_runs_once(but=[])
 
-    def test_a_run_that_is_killed_while_it_waits_for_its_thread_does_not_begin(self) -> None:
-        self.runs[-1].word = KILL
-        self.assertEqual(self.runs[-1].wait_for_end()["state"], "cancelled")
-        self.assert_only_the_succeeded_have_begun()
+    def test_a_run_that_is_killed_or_taken_away_while_it_waits_does_not_begin(self) -> None:
+        killed, taken_away, witness = self.burst[-3:]
+        killed.word, taken_away.word = KILL, {"go": False}
+        witness.wait_for_reports(3)
+        self.assert_each_runs_once(but=[killed, taken_away])
+        self.assertEqual(killed.wait_for_end()["state"], "cancelled")
 
-    def test_a_stop_gives_back_the_runs_that_wait_for_their_threads(self) -> None:
+    def test_a_stop_leaves_the_waiting_runs_their_grace(self) -> None:
         assert self.worker._work
         self.worker._work.leave()
-        self.assertLessEqual(STOPPED.items(), self.runs[-1].wait_for_end().items())
-        self.assert_only_the_succeeded_have_begun()
+        eventually(lambda: self.node.leavers, "a report of the stop")
+        self.assert_each_runs_once(but=[])
 
 
 class Faults(EmbeddedCase):
