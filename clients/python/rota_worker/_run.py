@@ -96,6 +96,8 @@ class Run:
         self._offset = 0
         self._is_dropping = False
         self._has_begun = False
+        # Whether it has begun as far as the nodes know, but still waits for the thread that will call its handler.
+        self._is_queued = False
         self._has_recorded = False
         self._is_already_done = False
         self._is_disowned = False

@@ -157,7 +157,7 @@ class WorkLoop:
                     if self._left_at and self._left_at + grace < now and not run.cancelled.is_set():
                         run._is_stopped = True
                         run._give_up(f"the worker was told to stop, and has waited {grace:g} s for the handler")
-                    if run._offer.get("deaf") == "exit" and run._grace_end < now:
+                    if run._offer.get("deaf") == "exit" and not run._is_queued and run._grace_end < now:
                         self._say(f"run {run.id} ignores its cancellation; the process ends")
                         os._exit(70)
                 if self._left_at:
@@ -391,6 +391,7 @@ class WorkLoop:
                 loop = found
                 on_loop.append(run)
             else:
+                run._is_queued = True
                 in_threads.append(run)
         if loop:
             loop.call_soon_threadsafe(self._create_tasks, loop, on_loop)
@@ -409,6 +410,7 @@ class WorkLoop:
     def _call_handler(self, run: Run) -> None:
         # The run may have been cancelled, or its lease may have ended, while it waited for its thread.
         run.check()
+        run._is_queued = False
         self._handlers.call(run._offer["handler"], run, self.loop)
 
     def _create_tasks(self, loop: asyncio.AbstractEventLoop, runs: list[Run]) -> None:

@@ -316,7 +316,8 @@ class Burst(EmbeddedCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         stack.enter_context(mock.patch.object(WorkLoop, "_in_thread", start_slowly))
-        self.burst = [self.node.offer("burst") for _ in range(150)]
+        self.exit = stack.enter_context(mock.patch("os._exit"))
+        self.burst = [self.node.offer("burst", deaf="exit") for _ in range(150)]
         self.other = self.node.offer("other")
         stack.enter_context(self.worker)
         stack.callback(self.gate.set)
@@ -338,10 +339,11 @@ class Burst(EmbeddedCase):
 
     def test_a_run_that_is_killed_or_taken_away_while_it_waits_does_not_begin(self) -> None:
         killed, taken_away, witness = self.burst[-3:]
-        killed.word, taken_away.word = KILL, {"go": False}
-        witness.wait_for_reports(3)
+        killed.word, taken_away.word = KILL | {"grace_ms": 0}, {"go": False}
+        witness.wait_for_reports(5)
         self.assert_each_runs_once(but=[killed, taken_away])
         self.assertEqual(killed.wait_for_end()["state"], "cancelled")
+        self.exit.assert_not_called()
 
     def test_a_stop_leaves_the_waiting_runs_their_grace(self) -> None:
         assert self.worker._work

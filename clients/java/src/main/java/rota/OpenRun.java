@@ -10,6 +10,8 @@ final class OpenRun {
     record Told(OpenRun run, Wire.Item item, Output.Piece piece, boolean isAll) {}
 
     static final long GRACE_MILLIS = 5_000;
+    /** One for all workers, since the JVM starts only one thread at a time. */
+    static final ThreadStarter STARTER = new ThreadStarter();
     /** How long a node keeps a run without a report. */
     private static final long KEPT_MILLIS = 30_000;
 
@@ -24,7 +26,7 @@ final class OpenRun {
     private Long askingEnd;
     /** Null until it is cancelled. */
     private Deadline graceEnd;
-    /** Null until a node has said go. */
+    /** Null until a node has said go; it may then still wait for {@link #STARTER}. */
     private Thread thread;
     private End end;
     private boolean isBusy;
@@ -147,11 +149,25 @@ final class OpenRun {
     private void begin() {
         try {
             thread = WorkLoop.daemon(run.job(), this::perform);
-            thread.start();
-            isBusy = true;
+            STARTER.add(run.job(), this::startThread);
         } catch (OutOfMemoryError noThread) {
-            finish(new End(Wire.State.failed, noThread.toString(), noThread));
+            fail(noThread);
         }
+    }
+
+    private synchronized void startThread() {
+        try {
+            if (end == null) {
+                thread.start();
+                isBusy = true;
+            }
+        } catch (OutOfMemoryError noThread) {
+            fail(noThread);
+        }
+    }
+
+    private void fail(OutOfMemoryError noThread) {
+        finish(new End(Wire.State.failed, noThread.toString(), noThread));
     }
 
     synchronized boolean isRunning() {
@@ -160,7 +176,9 @@ final class OpenRun {
 
     /** Only once, since a second interrupt would hit the handler's cleanup. */
     private void cancel(long graceMillis, boolean isByStop) {
-        if (isRunning() && graceEnd == null) {
+        if (isRunning() && thread.getState() == Thread.State.NEW) {
+            finish(isByStop ? End.byStop(null) : new End(Wire.State.cancelled, "", null));
+        } else if (isRunning() && graceEnd == null) {
             graceEnd = Deadline.in(graceMillis);
             run.cancellation.order(isByStop);
         }

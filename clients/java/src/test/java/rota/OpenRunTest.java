@@ -37,13 +37,19 @@ class OpenRunTest {
     }
 
     private OpenRun begin(Handler handler, Listener... listeners) throws InterruptedException {
-        Wire.Offer offer = new Wire.Offer("r", 1, "j", "h", "", 1, "1/1", "k", null, null, "", "",
+        OpenRun open = permit("j", handler, listeners);
+        reached.acquire();
+        return open;
+    }
+
+    /** A run of {@code job} for which a node has just said go. */
+    private OpenRun permit(String job, Handler handler, Listener... listeners) {
+        Wire.Offer offer = new Wire.Offer("r", 1, job, "h", "", 1, "1/1", "k", null, null, "", "",
                 null, null, null);
         Worker worker = new Worker("a").on("h", handler);
         List.of(listeners).forEach(worker::listen);
         OpenRun open = new OpenRun(offer, worker.settings(null), clock, news::release);
         open.obey(GO, FAR);
-        reached.acquire();
         return open;
     }
 
@@ -55,6 +61,37 @@ class OpenRunTest {
     private void pause() {
         reached.release();
         gate.acquireUninterruptibly();
+    }
+
+    @Test
+    void aRunThatWaitsBehindABurstIsReportedAndAKillEndsItAtOnce() throws Exception {
+        OpenRun.STARTER.add("burst", this::pause);
+        reached.acquire();
+        OpenRun open = permit("burst", run -> reached.release());
+        try {
+            assertEquals(Wire.State.running, open.tell(1, false).item().state());
+            open.obey(KILL, FAR);
+            assertEquals(Wire.State.cancelled, end(open).state());
+        } finally {
+            gate.release();
+        }
+        assertEquals(Wire.State.succeeded, end(permit("burst", run -> {})).state());
+        assertEquals(0, reached.availablePermits());
+    }
+
+    @Test
+    void anotherJobDoesNotWaitForTheEndOfABurst() throws Exception {
+        for (int count = 0; count < 3; count++) {
+            OpenRun.STARTER.add("burst", this::pause);
+        }
+        reached.acquire();
+        OpenRun other = permit("other", run -> {});
+        gate.release(2);
+        try {
+            assertEquals(Wire.State.succeeded, end(other).state());
+        } finally {
+            gate.release();
+        }
     }
 
     @Test
