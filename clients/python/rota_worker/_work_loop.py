@@ -147,7 +147,7 @@ class WorkLoop:
             time.sleep(0.05)
             with self._changed:
                 now = self._detect_stall()
-                for run in self._open.values():
+                for run in list(self._open.values()):
                     if self._left_at and not run._has_begun:
                         run._end = run._end or STOPPED
                     if not run._has_begun or run._end:
@@ -157,7 +157,9 @@ class WorkLoop:
                     if self._left_at and self._left_at + grace < now and not run.cancelled.is_set():
                         run._is_stopped = True
                         run._give_up(f"the worker was told to stop, and has waited {grace:g} s for the handler")
-                    if run._offer.get("deaf") == "exit" and not run._is_queued and run._grace_end < now:
+                    if run._is_queued and run.cancelled.is_set():
+                        self._record_end(run, end_after(Cancelled(), run._is_stopped))
+                    elif run._offer.get("deaf") == "exit" and run._grace_end < now:
                         self._say(f"run {run.id} ignores its cancellation; the process ends")
                         os._exit(70)
                 if self._left_at:
@@ -402,15 +404,17 @@ class WorkLoop:
             threading.Thread(target=self._guard, args=[self._start_threads, in_threads], daemon=True).start()
 
     def _start_threads(self, runs: list[Run]) -> None:
-        """Starts the jobs with the fewest runs first, so that none waits behind another's burst."""
+        """Begins with the jobs that have the fewest runs. Skips cancelled runs, which `_watch` ends."""
         counts = Counter(run.job for run in runs)
         for run in sorted(runs, key=lambda run: counts[run.job]):
+            with self._changed:
+                if run.cancelled.is_set():
+                    continue
+                run._is_queued = False
             self._in_thread(run, functools.partial(self._call_handler, run))
 
     def _call_handler(self, run: Run) -> None:
-        # The run may have been cancelled, or its lease may have ended, while it waited for its thread.
-        run.check()
-        run._is_queued = False
+        run.check()  # Its lease may have ended while it waited for its thread.
         self._handlers.call(run._offer["handler"], run, self.loop)
 
     def _create_tasks(self, loop: asyncio.AbstractEventLoop, runs: list[Run]) -> None:
@@ -458,6 +462,9 @@ class WorkLoop:
                 return
             if end["state"] == "failed" and (threads := ", ".join(running_threads(run))):
                 end = end | {"why": f"{end['why'][:600]}; the handler has left threads running ({threads})"}
+        self._record_end(run, end)
+
+    def _record_end(self, run: Run, end: Object) -> None:
         with self._changed:
             run._end = end
             if run._is_disowned:

@@ -22,6 +22,7 @@ sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
 from fake_node import FakeNode, FakeRun, eventually  # noqa: E402
 from rota_worker import Cancelled, Failed, Jobs, Outcome, Refused, Run, RunLogHandler, Skip, Timers, Worker  # noqa: E402
 from rota_worker._logs import log  # noqa: E402
+from rota_worker._values import clock  # noqa: E402
 from rota_worker._work_loop import STOPPED, WorkLoop, end_after, retry_seconds  # noqa: E402
 
 KILL = {"go": True, "cancel": "killed by li", "grace_ms": 600_000}
@@ -340,16 +341,33 @@ class Burst(EmbeddedCase):
     def test_a_run_that_is_killed_or_taken_away_while_it_waits_does_not_begin(self) -> None:
         killed, taken_away, witness = self.burst[-3:]
         killed.word, taken_away.word = KILL | {"grace_ms": 0}, {"go": False}
-        witness.wait_for_reports(5)
-        self.assert_each_runs_once(but=[killed, taken_away])
         self.assertEqual(killed.wait_for_end()["state"], "cancelled")
+        witness.wait_for_reports(3)
+        self.assert_each_runs_once(but=[killed, taken_away])
         self.exit.assert_not_called()
+
+    def test_a_run_whose_lease_ends_while_it_waits_does_not_begin(self) -> None:
+        last = self.burst[-1]
+        last.word = {"go": True, "lease_ms": 0}
+        self.assertEqual(last.wait_for_end()["state"], "cancelled")
+        self.assert_each_runs_once(but=[last])
 
     def test_a_stop_leaves_the_waiting_runs_their_grace(self) -> None:
         assert self.worker._work
         self.worker._work.leave()
         eventually(lambda: self.node.leavers, "a report of the stop")
         self.assert_each_runs_once(but=[])
+
+    def test_the_runs_that_still_wait_after_the_grace_are_given_back(self) -> None:
+        self.other.wait_for_end()
+        assert self.worker._work
+        self.worker._work._left_at = clock() - 600
+        # The first one's thread is being started.
+        for run in self.burst[1:]:
+            self.assertLessEqual(STOPPED.items(), run.wait_for_end().items())
+        self.gate.set()
+        self.worker.close()
+        self.assertEqual(self.begun, [self.other.offer["run"]])
 
 
 class Faults(EmbeddedCase):

@@ -2,30 +2,30 @@ package rota;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Starts the threads of handlers in the background, and lets the jobs take turns.
+ * Starts the threads of runs in the background, and lets the jobs take turns.
  *
  * <p>Each start waits until the new thread runs, so on a busy machine a burst takes seconds. That
  * must hold up neither the other jobs nor the reports that renew leases.
  */
 final class ThreadStarter {
-    /** The waiting starts by job. The map is in access order, so a lookup ends a job's turn. */
-    private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>(16, 0.75f, true);
+    /** The waiting starts by job, beginning with the job whose turn is next. */
+    private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
     private boolean isWorking;
 
-    /** Queues {@code start}, which must not throw. If this call throws, nothing is queued. */
+    /** Queues {@code start}, which must not throw. */
     synchronized void add(String job, Runnable start) {
         if (!isWorking) {
             WorkLoop.daemon("starter", this::work).start();
             isWorking = true;
         }
-        waiting.computeIfAbsent(job, name -> new ArrayDeque<>()).add(start);
+        waiting.computeIfAbsent(job, name -> new LinkedList<>()).add(start);
     }
 
     private void work() {
@@ -36,7 +36,7 @@ final class ThreadStarter {
                     return;
                 }
                 start.run();
-            } catch (OutOfMemoryError ofAHandler) {
+            } catch (OutOfMemoryError shortage) {
                 // Nobody else would start the waiting runs, so try again in a moment.
                 LockSupport.parkNanos(MILLISECONDS.toNanos(50));
             }
@@ -50,10 +50,10 @@ final class ThreadStarter {
             return null;
         }
         String job = waiting.keySet().iterator().next();
-        Queue<Runnable> starts = waiting.get(job);
+        Queue<Runnable> starts = waiting.remove(job);
         Runnable start = starts.remove();
-        if (starts.isEmpty()) {
-            waiting.remove(job);
+        if (!starts.isEmpty()) {
+            waiting.put(job, starts);
         }
         return start;
     }

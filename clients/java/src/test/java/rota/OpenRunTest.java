@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.channels.spi.AbstractInterruptibleChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,29 +66,51 @@ class OpenRunTest {
     }
 
     @Test
-    void aRunThatWaitsBehindABurstIsReportedAndAKillEndsItAtOnce() throws Exception {
+    void aRunThatIsCancelledWhileItWaitsBehindABurstEndsAtOnce() throws Exception {
+        List<Consumer<OpenRun>> causes = List.of(
+                open -> open.obey(KILL, FAR),
+                open -> open.obey(new Wire.Entry(false, null, null, null, null), FAR),
+                OpenRun::cancelForStop,
+                open -> {
+                    open.obey(GO, Deadline.in(0));
+                    open.checkLease();
+                });
+        List<OpenRun> cancelled = new ArrayList<>();
+        List<String> ends = new ArrayList<>();
         OpenRun.STARTER.add("burst", this::pause);
         reached.acquire();
-        OpenRun open = permit("burst", run -> reached.release());
         try {
-            assertEquals(Wire.State.running, open.tell(1, false).item().state());
-            open.obey(KILL, FAR);
-            assertEquals(Wire.State.cancelled, end(open).state());
+            for (Consumer<OpenRun> cause : causes) {
+                OpenRun open = permit("burst", run -> {});
+                assertEquals(Wire.State.running, open.tell(1, false).item().state());
+                cause.accept(open);
+                Wire.Item end = end(open);
+                ends.add(end.state() + ":" + end.why());
+                cancelled.add(open);
+            }
         } finally {
             gate.release();
         }
+        assertEquals(List.of("cancelled:", "cancelled:", "cancelled:stop", "cancelled:"), ends);
         assertEquals(Wire.State.succeeded, end(permit("burst", run -> {})).state());
-        assertEquals(0, reached.availablePermits());
+        for (OpenRun open : cancelled) {
+            open.obey(new Wire.Entry(false, null, null, true, null), FAR);
+            assertTrue(open.isOver());
+            assertEquals(Wire.State.cancelled, open.tell(1 << 20, false).item().state());
+        }
     }
 
     @Test
-    void anotherJobDoesNotWaitForTheEndOfABurst() throws Exception {
+    void aJobDoesNotWaitForTheEndOfABurstThoughItGetsMoreRuns() throws Exception {
         for (int count = 0; count < 3; count++) {
             OpenRun.STARTER.add("burst", this::pause);
         }
         reached.acquire();
         OpenRun other = permit("other", run -> {});
-        gate.release(2);
+        gate.release();
+        reached.acquire();
+        OpenRun.STARTER.add("other", () -> {});
+        gate.release();
         try {
             assertEquals(Wire.State.succeeded, end(other).state());
         } finally {
