@@ -10,7 +10,7 @@ final class OpenRun {
     record Told(OpenRun run, Wire.Item item, Output.Piece piece, boolean isAll) {}
 
     static final long GRACE_MILLIS = 5_000;
-    /** One for all workers, since the JVM starts only one thread at a time. */
+    /** Shared by all workers of the process. */
     static final ThreadStarter STARTER = new ThreadStarter();
     /** How long a node keeps a run without a report. */
     private static final long KEPT_MILLIS = 30_000;
@@ -174,7 +174,10 @@ final class OpenRun {
         return thread != null && end == null;
     }
 
-    /** Only once, since a second interrupt would hit the handler's cleanup. */
+    /**
+     * Ends a run whose thread has not started. A handler is told only once, since a second
+     * interrupt would hit its cleanup.
+     */
     private void cancel(long graceMillis, boolean isByStop) {
         if (isRunning() && thread.getState() == Thread.State.NEW) {
             finish(isByStop ? End.byStop(null) : new End(Wire.State.cancelled, "", null));

@@ -19,7 +19,7 @@ final class ThreadStarter {
     private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
     private boolean isWorking;
 
-    /** Queues {@code start}, which must not throw. */
+    /** Queues {@code start}. It is repeated if it runs out of memory, and may throw nothing else. */
     synchronized void add(String job, Runnable start) {
         if (!isWorking) {
             WorkLoop.daemon("starter", this::work).start();
@@ -29,13 +29,15 @@ final class ThreadStarter {
     }
 
     private void work() {
+        Runnable start = null;
         while (true) {
             try {
-                Runnable start = next();
+                start = start == null ? next() : start;
                 if (start == null) {
                     return;
                 }
                 start.run();
+                start = null;
             } catch (OutOfMemoryError shortage) {
                 // Nobody else would start the waiting runs, so try again in a moment.
                 LockSupport.parkNanos(MILLISECONDS.toNanos(50));

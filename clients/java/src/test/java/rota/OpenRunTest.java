@@ -119,6 +119,19 @@ class OpenRunTest {
     }
 
     @Test
+    void aStartThatRunsOutOfMemoryIsRepeated() throws Exception {
+        Semaphore failures = new Semaphore(2);
+        OpenRun.STARTER.add("j", () -> {
+            if (failures.tryAcquire()) {
+                throw new OutOfMemoryError("the heap is full");
+            }
+            reached.release();
+        });
+        assertEquals(Wire.State.succeeded, end(permit("j", run -> {})).state());
+        assertEquals(1, reached.availablePermits());
+    }
+
+    @Test
     void aKilledStageKeepsItsRunUntilItsWorkHasEnded() throws Exception {
         OpenRun open = begin(new Worker("a").register(this).settings(null).handlers().get("stage"));
         open.obey(KILL, FAR);
