@@ -83,8 +83,8 @@
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs>
-                <arg>--add-modules=jdk.httpserver</arg>
-                <arg>--add-reads=rota=jdk.httpserver</arg>
+                <arg>--add-modules=jdk.httpserver,jdk.management</arg>
+                <arg>--add-reads=rota=jdk.httpserver,java.management,jdk.management</arg>
               </compilerArgs>
             </configuration>
           </execution>

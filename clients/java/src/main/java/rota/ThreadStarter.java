@@ -2,9 +2,9 @@ package rota;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.LinkedList;
-import java.util.Map;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 
@@ -15,17 +15,26 @@ import java.util.concurrent.locks.LockSupport;
  * must hold up neither the other jobs nor the reports that renew leases.
  */
 final class ThreadStarter {
-    /** The waiting starts by job, beginning with the job whose turn is next. */
-    private final Map<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
+    /** The waiting starts of one job; there is at least one. */
+    private record JobQueue(String job, Queue<Runnable> starts) {}
+
+    /** Begins with the job whose turn is next. */
+    private final List<JobQueue> waiting = new ArrayList<>();
     private boolean isWorking;
 
-    /** Queues {@code start}. It is repeated if it runs out of memory, and may throw nothing else. */
+    /** Queues {@code start}. It is repeated if memory runs out, and may throw nothing else. */
     synchronized void add(String job, Runnable start) {
         if (!isWorking) {
             WorkLoop.daemon("starter", this::work).start();
             isWorking = true;
         }
-        waiting.computeIfAbsent(job, name -> new LinkedList<>()).add(start);
+        for (JobQueue queue : waiting) {
+            if (queue.job().equals(job)) {
+                queue.starts().add(start);
+                return;
+            }
+        }
+        waiting.add(new JobQueue(job, new LinkedList<>(List.of(start))));
     }
 
     private void work() {
@@ -45,17 +54,19 @@ final class ThreadStarter {
         }
     }
 
-    /** Returns null if nothing waits; the next {@link #add} then starts a new thread. */
+    /**
+     * Returns null if nothing waits; the next {@link #add} then starts a new thread. It allocates
+     * nothing, so a full heap cannot make it drop a start.
+     */
     private synchronized Runnable next() {
         isWorking = !waiting.isEmpty();
         if (!isWorking) {
             return null;
         }
-        String job = waiting.keySet().iterator().next();
-        Queue<Runnable> starts = waiting.remove(job);
-        Runnable start = starts.remove();
-        if (!starts.isEmpty()) {
-            waiting.put(job, starts);
+        JobQueue queue = waiting.remove(0);
+        Runnable start = queue.starts().remove();
+        if (!queue.starts().isEmpty()) {
+            waiting.add(queue);
         }
         return start;
     }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +131,28 @@ class OpenRunTest {
         });
         assertEquals(Wire.State.succeeded, end(permit("j", run -> {})).state());
         assertEquals(1, reached.availablePermits());
+    }
+
+    @Test
+    void takingTurnsNeedsNoMemory() throws Exception {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long[] allocatedBytes = new long[20];
+        OpenRun.STARTER.add("first", this::pause);
+        reached.acquire();
+        for (int count = 0; count < allocatedBytes.length; count++) {
+            int index = count;
+            OpenRun.STARTER.add("job" + index % 2, () -> {
+                allocatedBytes[index] = threads.getCurrentThreadAllocatedBytes();
+                reached.release();
+            });
+        }
+        gate.release();
+        while (!reached.tryAcquire(allocatedBytes.length)) {
+            // If this thread blocked, the starter might allocate in order to wake it.
+            Thread.yield();
+        }
+        // The first turns may load classes.
+        assertEquals(allocatedBytes[10], allocatedBytes[19]);
     }
 
     @Test
