@@ -34,14 +34,15 @@ class Scene:
         self.bystanders += [Bystander(self.cluster, tenant) for tenant in ("default", "bank")]
         eventually(lambda: all(bystander.times() for bystander in self.bystanders), what="the bystanders run")
 
-    def begin_with_worker(self, **settings: str) -> None:
-        """Begins with a third bystander, which shares a worker with the offender."""
+    def begin_with_workers(self, count: int = 1, **settings: str) -> None:
+        """Begins with a third bystander, which shares every worker with the offender."""
         cluster = self.cluster
         settings |= {"ROTA_TOKEN": cluster.worker_token("app"), "ROTA_URL": cluster.url_of("n1")}
         settings |= {"PYTHONPATH": str(ROOT / "clients/python"), "EFFECTS": str(cluster.folder / "default-note.effects")}
         program = [sys.executable, "-B", str(FIXTURES / "hanging_worker.py")]
-        worker = self.stack.enter_context(subprocess.Popen(program, env=settings))
-        self.stack.callback(worker.kill)
+        for _ in range(count):
+            worker = self.stack.enter_context(subprocess.Popen(program, env=settings))
+            self.stack.callback(worker.kill)
         self.bystanders.append(Bystander(cluster, "default", "note", {"worker": {"app": "app", "handler": "note"}}))
         self.begin()
 
@@ -139,14 +140,22 @@ def calls_that_hang(scene: Scene) -> list[str]:
 
 
 def handlers_that_hang(scene: Scene) -> list[str]:
-    scene.begin_with_worker()
+    scene.begin_with_workers()
     scene.set_timers(20, worker={"app": "app", "handler": "hang"})
     scene.await_running(3)
     return ["hog", "in the job's share (held by hog: 3"]
 
 
+def a_burst_in_one_worker(scene: Scene) -> list[str]:
+    scene.begin_with_workers(SLOTS="1000")
+    scene.set_timers(1000, worker={"app": "app", "handler": "hang"})
+    eventually(lambda: scene.cluster.ask("GET", "cluster")["running"] >= 930 or time.sleep(1), 300, "the offender has its runs")
+    return ["hog", "in the job's share (held by hog: 9"]
+
+
 def runs_in_workers_taken(scene: Scene) -> list[str]:
-    scene.begin_with_worker(SLOTS="5000")
+    # Most libraries allow at most 1,000 slots, so it takes several workers to reach the node's limit.
+    scene.begin_with_workers(5, SLOTS="1000")
     scene.set_timers(4500, worker={"app": "app", "handler": "hang"})
     eventually(lambda: scene.cluster.ask("GET", "cluster")["running"] >= 3500 or time.sleep(1), 300, "the offender has its runs")
     return ["of hog"]
@@ -251,6 +260,7 @@ def a_refused_job(scene: Scene) -> list[str]:
 ON_SQLITE = [
     log_space_taken, handlers_that_hang, a_log_that_nobody_reads, approvals_taken, slots_taken_by_shards, slots_taken_by_a_tenant,
     slots_taken_before_a_tenant_appears, timer_slots_that_hang, calls_that_hang, paths_that_hang, lookups_that_hang, runs_in_workers_taken,
+    a_burst_in_one_worker,
 ]
 ON_POSTGRES = [a_locked_job, a_refused_job, a_locked_timer]
 ROWS = [(row, "postgres") for row in ON_POSTGRES] + [(row, "sqlite") for row in ON_SQLITE]

@@ -52,6 +52,7 @@ SLOWEST = (
         f"test_isolation.py::test_bystanders_of[{trouble}"
         for trouble in ("a_locked_timer", "a_log_that", "a_refused_job", "approvals", "handlers", "log_space", "lookups", "runs_in_workers")
     ),
+    "test_isolation.py::test_bystanders_of[a_burst",
     "test_isolation.py::test_bystanders_of[slots_taken_b",
     "test_isolation.py::test_a_node_without_descriptors_fails_no_run",
     "test_job_history.py",
