@@ -2,6 +2,7 @@ package rota;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /** Tells a handler, once, that it is to stop; whoever orders that waits for none of it. */
 final class Cancellation {
@@ -19,12 +20,21 @@ final class Cancellation {
         return isByStop;
     }
 
-    void order(boolean isByStop) {
+    /** {@code spare} has a thread already, and does the work for which none can be created. */
+    void order(boolean isByStop, Executor spare) {
         this.isByStop = isByStop;
         isOrdered = true;
         // An interrupt closes the channel that its thread is in, and waits for that.
-        WorkLoop.daemon("cancel", this::interrupt).start();
-        WorkLoop.daemon("cancel", () -> actions.forEach(this::fire)).start();
+        inBackground(this::interrupt, spare);
+        inBackground(() -> actions.forEach(this::fire), spare);
+    }
+
+    private static void inBackground(Runnable work, Executor spare) {
+        try {
+            WorkLoop.daemon("cancel", work).start();
+        } catch (OutOfMemoryError noThread) {
+            spare.execute(work);
+        }
     }
 
     /** The calling thread is the one to interrupt. */

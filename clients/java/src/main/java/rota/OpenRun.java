@@ -3,6 +3,7 @@ package rota;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 
 /** A run from its offer until it gives its slot back; any thread may use it. */
 final class OpenRun {
@@ -18,6 +19,7 @@ final class OpenRun {
     final Run run;
     private final Handler handler;
     private final List<Listener> listeners;
+    private final Executor spare;
     /** Must not wait for anything. */
     private final Runnable onNews;
     private final StallClock clock;
@@ -38,6 +40,7 @@ final class OpenRun {
         this.run = new Run(offer, settings.mapper(), this::awaitLease);
         this.handler = settings.handlers().get(offer.handler());
         this.listeners = settings.listeners();
+        this.spare = settings.spare();
         this.clock = clock;
         this.onNews = onNews;
     }
@@ -183,7 +186,7 @@ final class OpenRun {
             finish(isByStop ? End.byStop(null) : new End(Wire.State.cancelled, "", null));
         } else if (isRunning() && graceEnd == null) {
             graceEnd = Deadline.in(graceMillis);
-            run.cancellation.order(isByStop);
+            run.cancellation.order(isByStop, spare);
         }
     }
 

@@ -18,7 +18,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +35,7 @@ final class WorkLoop {
     record Settings(
             String app, long build, int slots, long graceMillis, Connection connection,
             Map<String, Handler> handlers, List<Wire.Job> jobs, List<Listener> listeners,
-            PayloadMapper mapper) {}
+            PayloadMapper mapper, ThreadPoolExecutor spare) {}
 
     private enum Request { POLL, REPORT, DECLARATION }
 
@@ -87,7 +89,14 @@ final class WorkLoop {
         return thread;
     }
 
+    /** Delivers cancellations when no thread can be created. It runs from start to stop. */
+    static ThreadPoolExecutor spareThread() {
+        return new ThreadPoolExecutor(1, 1, 0, MILLISECONDS, new LinkedBlockingQueue<>(),
+                work -> daemon("spare", work), new ThreadPoolExecutor.DiscardPolicy());
+    }
+
     void start() {
+        settings.spare().prestartCoreThread();
         for (Request request : Request.values()) {
             threads.put(request, daemon(request.name(), () -> guard(() -> repeat(request))));
         }
@@ -177,6 +186,7 @@ final class WorkLoop {
         over.complete(null);
         ready.complete(null);
         threads.values().forEach(Thread::interrupt);
+        settings.spare().shutdown();
     }
 
     private void enforceDeadlines(OpenRun run) {

@@ -289,7 +289,8 @@ public final class Worker implements AutoCloseable {
 
     synchronized WorkLoop.Settings settings(Connection reached) {
         return new WorkLoop.Settings(app, build, slots, grace.toMillis(), reached,
-                new TreeMap<>(handlers), List.copyOf(jobs), List.copyOf(listeners), mapper);
+                new TreeMap<>(handlers), List.copyOf(jobs), List.copyOf(listeners), mapper,
+                WorkLoop.spareThread());
     }
 
     private synchronized WorkLoop begin() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,9 @@ class NodeFaultsTest {
     private static final Reply UNAVAILABLE = new Reply(503, "{\"detail\": \"it stops\"}");
     private static final Reply MASTER =
             new Reply(404, "{\"detail\": \"master\", \"code\": \"workers-ask-nodes\"}");
+    private static final String OFFER = """
+            {"runs": [{"run": "r", "fence": 1, "job": "j", "handler": "wait", "attempt": 1,
+                       "instant": "2026-12-01T01:00:00Z", "shard": "1/1", "key": "k"}]}""";
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 9);
     private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
@@ -89,6 +93,46 @@ class NodeFaultsTest {
         assertEquals(0, count("poll"));
         replies = path -> NONE;
         eventually(() -> count("poll") > 0);
+    }
+
+    @Test
+    void aKillArrivesThoughTheWorkerCanCreateNoThread() throws Exception {
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch told = new CountDownLatch(2);
+        worker.on("wait", run -> {
+            run.onCancel(told::countDown);
+            begun.countDown();
+            try {
+                Thread.sleep(Long.MAX_VALUE);
+            } finally {
+                told.countDown();
+            }
+        });
+        InheritableThreadLocal<String> threadLimit = new InheritableThreadLocal<>() {
+            @Override
+            protected String childValue(String value) {
+                boolean isReporter = Thread.currentThread().getName().equals("rota-REPORT");
+                if (isReporter && begun.getCount() == 0) {
+                    throw new OutOfMemoryError(value);
+                }
+                return value;
+            }
+        };
+        replies = path -> {
+            if (path.endsWith("poll")) {
+                return count("poll") > 1 ? NONE : new Reply(200, OFFER);
+            }
+            String cancel = begun.getCount() == 0 ? ", \"cancel\": \"killed\"" : "";
+            String entry = "\"r\": {\"go\": " + (told.getCount() > 0) + cancel + "}";
+            return new Reply(200, ACCEPTED.body.replace("{}", "{" + entry + "}"));
+        };
+        threadLimit.set("unable to create native thread");
+        try {
+            worker.start();
+        } finally {
+            threadLimit.remove();
+        }
+        eventually(() -> told.getCount() == 0);
     }
 
     @Test
