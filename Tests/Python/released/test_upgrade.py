@@ -34,8 +34,12 @@ def releases(cluster: Cluster) -> set[str]:
     return {re.findall(r'^rota_build_info.*version="(.*?)"', page, re.M)[0] for page in pages}
 
 
-def runner_program(cluster: Cluster, node: str) -> Path:
-    return Path(f"/proc/{(cluster.folder / node / 'runner/pid').read_text().strip()}/exe").resolve()
+def runner_program(cluster: Cluster, node: str) -> Path | None:
+    """None between the exit of one runner and the start of the next."""
+    try:
+        return Path(f"/proc/{(cluster.folder / node / 'runner/pid').read_text().strip()}/exe").readlink()
+    except (FileNotFoundError, ProcessLookupError):
+        return None
 
 
 def upgrade(cluster: Cluster, member: str) -> None:
