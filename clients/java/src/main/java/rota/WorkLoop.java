@@ -89,7 +89,10 @@ final class WorkLoop {
         return thread;
     }
 
-    /** Delivers cancellations when no thread can be created. It runs from start to stop. */
+    /**
+     * Delivers cancellations when no thread can be created. It runs from the worker's start to its
+     * stop, and discards later work: by then only a handler's own check still cancels a run.
+     */
     static ThreadPoolExecutor spareThread() {
         return new ThreadPoolExecutor(1, 1, 0, MILLISECONDS, new LinkedBlockingQueue<>(),
                 work -> daemon("spare", work), new ThreadPoolExecutor.DiscardPolicy());
