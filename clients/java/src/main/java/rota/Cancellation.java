@@ -1,8 +1,8 @@
 package rota;
 
+import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 
 /** Tells a handler, once, that it is to stop; whoever orders that waits for none of it. */
 final class Cancellation {
@@ -20,21 +20,12 @@ final class Cancellation {
         return isByStop;
     }
 
-    /** {@code spare} has a thread already, and does the work for which none can be created. */
-    void order(boolean isByStop, Executor spare) {
+    void order(boolean isByStop, CancellationThreads threads) {
         this.isByStop = isByStop;
         isOrdered = true;
         // An interrupt closes the channel that its thread is in, and waits for that.
-        inBackground(this::interrupt, spare);
-        inBackground(() -> actions.forEach(this::fire), spare);
-    }
-
-    private static void inBackground(Runnable work, Executor spare) {
-        try {
-            WorkLoop.daemon("cancel", work).start();
-        } catch (OutOfMemoryError noThread) {
-            spare.execute(work);
-        }
+        threads.runInterrupt(this::interrupt);
+        threads.runActions(this::fireAll);
     }
 
     /** The calling thread is the one to interrupt. */
@@ -56,6 +47,17 @@ final class Cancellation {
             fire(action);
         }
         return () -> actions.remove(action);
+    }
+
+    /** An error in one action neither skips the others nor ends a spare thread. */
+    private void fireAll() {
+        for (Runnable action : actions) {
+            try {
+                fire(action);
+            } catch (Error error) {
+                WorkLoop.LOG.log(Level.ERROR, "an onCancel action has failed", error);
+            }
+        }
     }
 
     private void fire(Runnable action) {

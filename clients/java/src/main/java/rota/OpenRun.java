@@ -3,7 +3,6 @@ package rota;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.Executor;
 
 /** A run from its offer until it gives its slot back; any thread may use it. */
 final class OpenRun {
@@ -19,7 +18,7 @@ final class OpenRun {
     final Run run;
     private final Handler handler;
     private final List<Listener> listeners;
-    private final Executor spare;
+    private final CancellationThreads cancellationThreads;
     /** Must not wait for anything. */
     private final Runnable onNews;
     private final StallClock clock;
@@ -40,7 +39,7 @@ final class OpenRun {
         this.run = new Run(offer, settings.mapper(), this::awaitLease);
         this.handler = settings.handlers().get(offer.handler());
         this.listeners = settings.listeners();
-        this.spare = settings.spare();
+        this.cancellationThreads = settings.cancellationThreads();
         this.clock = clock;
         this.onNews = onNews;
     }
@@ -186,7 +185,7 @@ final class OpenRun {
             finish(isByStop ? End.byStop(null) : new End(Wire.State.cancelled, "", null));
         } else if (isRunning() && graceEnd == null) {
             graceEnd = Deadline.in(graceMillis);
-            run.cancellation.order(isByStop, spare);
+            run.cancellation.order(isByStop, cancellationThreads);
         }
     }
 

@@ -18,9 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -35,7 +33,7 @@ final class WorkLoop {
     record Settings(
             String app, long build, int slots, long graceMillis, Connection connection,
             Map<String, Handler> handlers, List<Wire.Job> jobs, List<Listener> listeners,
-            PayloadMapper mapper, ThreadPoolExecutor spare) {}
+            PayloadMapper mapper, CancellationThreads cancellationThreads) {}
 
     private enum Request { POLL, REPORT, DECLARATION }
 
@@ -89,20 +87,11 @@ final class WorkLoop {
         return thread;
     }
 
-    /**
-     * Delivers cancellations when no thread can be created. It runs from the worker's start to its
-     * stop, and discards later work: by then only a handler's own check still cancels a run.
-     */
-    static ThreadPoolExecutor spareThread() {
-        return new ThreadPoolExecutor(1, 1, 0, MILLISECONDS, new LinkedBlockingQueue<>(),
-                work -> daemon("spare", work), new ThreadPoolExecutor.DiscardPolicy());
-    }
-
     void start() {
-        settings.spare().prestartCoreThread();
         for (Request request : Request.values()) {
             threads.put(request, daemon(request.name(), () -> guard(() -> repeat(request))));
         }
+        settings.cancellationThreads().start();
         threads.values().forEach(Thread::start);
         // It keeps the JVM alive, as a server's thread would.
         Thread watcher = new Thread(() -> {
@@ -189,7 +178,7 @@ final class WorkLoop {
         over.complete(null);
         ready.complete(null);
         threads.values().forEach(Thread::interrupt);
-        settings.spare().shutdown();
+        settings.cancellationThreads().stop();
     }
 
     private void enforceDeadlines(OpenRun run) {

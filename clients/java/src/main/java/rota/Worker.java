@@ -290,7 +290,7 @@ public final class Worker implements AutoCloseable {
     synchronized WorkLoop.Settings settings(Connection reached) {
         return new WorkLoop.Settings(app, build, slots, grace.toMillis(), reached,
                 new TreeMap<>(handlers), List.copyOf(jobs), List.copyOf(listeners), mapper,
-                WorkLoop.spareThread());
+                new CancellationThreads());
     }
 
     private synchronized WorkLoop begin() {

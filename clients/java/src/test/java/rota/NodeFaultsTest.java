@@ -17,6 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,8 +35,8 @@ class NodeFaultsTest {
     private static final Reply MASTER =
             new Reply(404, "{\"detail\": \"master\", \"code\": \"workers-ask-nodes\"}");
     private static final String OFFER = """
-            {"runs": [{"run": "r", "fence": 1, "job": "j", "handler": "wait", "attempt": 1,
-                       "instant": "2026-12-01T01:00:00Z", "shard": "1/1", "key": "k"}]}""";
+            {"run": "%d", "fence": 1, "job": "j", "handler": "wait", "attempt": 1,
+             "instant": "2026-12-01T01:00:00Z", "shard": "1/1", "key": "k"}""";
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 9);
     private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
@@ -79,6 +81,10 @@ class NodeFaultsTest {
         }
     }
 
+    private static String forThreeRuns(IntFunction<String> json) {
+        return String.join(", ", IntStream.range(0, 3).mapToObj(json).toList());
+    }
+
     private int count(String verb) {
         return Collections.frequency(paths, "/v1/work:" + verb);
     }
@@ -95,24 +101,32 @@ class NodeFaultsTest {
         eventually(() -> count("poll") > 0);
     }
 
+    /** Run 0's action throws an error, run 1's action hangs, and run 2 is killed after both. */
     @Test
-    void aKillArrivesThoughTheWorkerCanCreateNoThread() throws Exception {
-        CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch told = new CountDownLatch(2);
+    void killsArriveThoughTheWorkerCanCreateNoThread() throws Exception {
+        CountDownLatch begun = new CountDownLatch(3);
+        CountDownLatch interrupted = new CountDownLatch(3);
+        List<String> actionThreads = new CopyOnWriteArrayList<>();
         worker.on("wait", run -> {
-            run.onCancel(told::countDown);
+            run.onCancel(() -> {
+                actionThreads.add(Thread.currentThread().getName());
+                if (run.id().equals("0")) {
+                    throw new OutOfMemoryError("the action needs a thread too");
+                }
+                interrupted.await();
+            });
             begun.countDown();
             try {
                 Thread.sleep(Long.MAX_VALUE);
             } finally {
-                told.countDown();
+                interrupted.countDown();
             }
         });
         InheritableThreadLocal<String> threadLimit = new InheritableThreadLocal<>() {
             @Override
             protected String childValue(String value) {
-                boolean isReporter = Thread.currentThread().getName().equals("rota-REPORT");
-                if (isReporter && begun.getCount() == 0) {
+                String parent = Thread.currentThread().getName();
+                if (parent.matches("rota-(REPORT|spare.*)") && begun.getCount() == 0) {
                     throw new OutOfMemoryError(value);
                 }
                 return value;
@@ -120,11 +134,15 @@ class NodeFaultsTest {
         };
         replies = path -> {
             if (path.endsWith("poll")) {
-                return count("poll") > 1 ? NONE : new Reply(200, OFFER);
+                String offers = forThreeRuns(OFFER::formatted);
+                return count("poll") > 1 ? NONE : new Reply(200, "{\"runs\": [" + offers + "]}");
             }
-            String cancel = begun.getCount() == 0 ? ", \"cancel\": \"killed\"" : "";
-            String entry = "\"r\": {\"go\": " + (told.getCount() > 0) + cancel + "}";
-            return new Reply(200, ACCEPTED.body.replace("{}", "{" + entry + "}"));
+            String orders = forThreeRuns(run -> {
+                boolean isKilled = begun.getCount() == 0 && run <= actionThreads.size();
+                String cancel = isKilled ? ", \"cancel\": \"killed\"" : "";
+                return "\"%d\": {\"go\": %b%s}".formatted(run, interrupted.getCount() > 0, cancel);
+            });
+            return new Reply(200, ACCEPTED.body.replace("{}", "{" + orders + "}"));
         };
         threadLimit.set("unable to create native thread");
         try {
@@ -132,7 +150,8 @@ class NodeFaultsTest {
         } finally {
             threadLimit.remove();
         }
-        eventually(() -> told.getCount() == 0);
+        eventually(() -> interrupted.getCount() == 0 && actionThreads.size() == 3);
+        assertTrue(actionThreads.stream().allMatch(name -> name.startsWith("rota-spare")));
     }
 
     @Test
