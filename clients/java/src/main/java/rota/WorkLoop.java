@@ -79,6 +79,9 @@ final class WorkLoop {
         polls = new Connection(settings.connection());
         pollNode.set(settings.connection().order().get(0));
         reportNode.set(pollNode.get());
+        for (Request request : Request.values()) {
+            threads.put(request, daemon(request.name(), () -> guard(() -> repeat(request))));
+        }
     }
 
     static Thread daemon(String name, Runnable work) {
@@ -88,9 +91,6 @@ final class WorkLoop {
     }
 
     void start() {
-        for (Request request : Request.values()) {
-            threads.put(request, daemon(request.name(), () -> guard(() -> repeat(request))));
-        }
         settings.cancellationThreads().start();
         threads.values().forEach(Thread::start);
         // It keeps the JVM alive, as a server's thread would.

@@ -2,6 +2,7 @@ package rota;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -152,6 +153,15 @@ class NodeFaultsTest {
         }
         eventually(() -> interrupted.getCount() == 0 && actionThreads.size() == 3);
         assertTrue(actionThreads.stream().allMatch(name -> name.startsWith("rota-spare")));
+    }
+
+    @Test
+    void aWorkerCanBeClosedWhileItStarts() {
+        WorkLoop loop = new WorkLoop(worker.settings(connection));
+        loop.leave();
+        loop.start();
+        loop.over.join();
+        assertNull(loop.crash());
     }
 
     @Test
