@@ -1,6 +1,5 @@
 package rota;
 
-import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -49,13 +48,14 @@ final class Cancellation {
         return () -> actions.remove(action);
     }
 
-    /** An error in one action neither skips the others nor ends a spare thread. */
+    /** Reports an action's error as uncaught, but goes on, since a spare thread must not end. */
     private void fireAll() {
         for (Runnable action : actions) {
             try {
                 fire(action);
             } catch (Error error) {
-                WorkLoop.LOG.log(Level.ERROR, "an onCancel action has failed", error);
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
             }
         }
     }

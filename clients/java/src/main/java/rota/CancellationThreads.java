@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  * Gives each step of a cancellation a new thread, or a spare one if the JVM can create none.
  *
  * <p>Interrupts and {@code onCancel} actions have a spare thread each, so that an action that hangs
- * delays no interrupt. The spare threads run from the worker's start to its stop. Work that comes
- * later is dropped, because the stop has cancelled every run by then.
+ * there delays other actions, but no interrupt. The spare threads run from the worker's start to
+ * its stop. After the stop, work for which no thread can be created is dropped.
  */
 final class CancellationThreads {
     private final ThreadPoolExecutor forInterrupts = spare("spare-interrupts");

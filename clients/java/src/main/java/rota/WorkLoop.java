@@ -90,7 +90,18 @@ final class WorkLoop {
         return thread;
     }
 
+    /** If a thread cannot be created, ends the loop and throws that error. */
     void start() {
+        try {
+            startThreads();
+        } catch (OutOfMemoryError noThread) {
+            leave();
+            finish();
+            throw noThread;
+        }
+    }
+
+    private void startThreads() {
         settings.cancellationThreads().start();
         threads.values().forEach(Thread::start);
         // It keeps the JVM alive, as a server's thread would.

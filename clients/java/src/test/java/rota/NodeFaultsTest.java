@@ -82,6 +82,25 @@ class NodeFaultsTest {
         }
     }
 
+    /** In {@code work} and its threads, creating a thread fails whenever {@code isReached}. */
+    private static void withThreadLimit(Runnable work, BooleanSupplier isReached) {
+        InheritableThreadLocal<String> limit = new InheritableThreadLocal<>() {
+            @Override
+            protected String childValue(String value) {
+                if (isReached.getAsBoolean()) {
+                    throw new OutOfMemoryError(value);
+                }
+                return value;
+            }
+        };
+        limit.set("unable to create native thread");
+        try {
+            work.run();
+        } finally {
+            limit.remove();
+        }
+    }
+
     private static String forThreeRuns(IntFunction<String> json) {
         return String.join(", ", IntStream.range(0, 3).mapToObj(json).toList());
     }
@@ -123,16 +142,6 @@ class NodeFaultsTest {
                 interrupted.countDown();
             }
         });
-        InheritableThreadLocal<String> threadLimit = new InheritableThreadLocal<>() {
-            @Override
-            protected String childValue(String value) {
-                String parent = Thread.currentThread().getName();
-                if (parent.matches("rota-(REPORT|spare.*)") && begun.getCount() == 0) {
-                    throw new OutOfMemoryError(value);
-                }
-                return value;
-            }
-        };
         replies = path -> {
             if (path.endsWith("poll")) {
                 String offers = forThreeRuns(OFFER::formatted);
@@ -145,23 +154,46 @@ class NodeFaultsTest {
             });
             return new Reply(200, ACCEPTED.body.replace("{}", "{" + orders + "}"));
         };
-        threadLimit.set("unable to create native thread");
-        try {
-            worker.start();
-        } finally {
-            threadLimit.remove();
-        }
+        withThreadLimit(worker::start, () -> begun.getCount() == 0
+                && Thread.currentThread().getName().matches("rota-(REPORT|spare.*)"));
         eventually(() -> interrupted.getCount() == 0 && actionThreads.size() == 3);
         assertTrue(actionThreads.stream().allMatch(name -> name.startsWith("rota-spare")));
     }
 
     @Test
-    void aWorkerCanBeClosedWhileItStarts() {
+    void aLoopCanBeLeftBeforeItsThreadsStart() {
         WorkLoop loop = new WorkLoop(worker.settings(connection));
         loop.leave();
         loop.start();
         loop.over.join();
         assertNull(loop.crash());
+    }
+
+    @Test
+    void aLoopThatCannotCreateItsThreadsIsOver() {
+        WorkLoop loop = new WorkLoop(worker.settings(connection));
+        assertThrows(OutOfMemoryError.class, () -> withThreadLimit(loop::start, () -> true));
+        assertTrue(loop.over.isDone());
+    }
+
+    @Test
+    void anErrorOfAnActionReachesTheThreadsHandlerAndSkipsNoOtherAction() throws Exception {
+        List<String> errors = new CopyOnWriteArrayList<>();
+        ThreadGroup group = new ThreadGroup("application") {
+            @Override
+            public void uncaughtException(Thread thread, Throwable error) {
+                errors.add(error.getMessage());
+            }
+        };
+        Cancellation cancellation = new Cancellation();
+        for (String name : List.of("a", "b")) {
+            cancellation.add(() -> {
+                throw new AssertionError(name);
+            });
+        }
+        new Thread(group, () -> cancellation.order(false, new CancellationThreads())).start();
+        eventually(() -> errors.size() == 2);
+        assertEquals(Set.of("a", "b"), Set.copyOf(errors));
     }
 
     @Test
