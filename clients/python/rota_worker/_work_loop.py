@@ -389,7 +389,12 @@ class WorkLoop:
         """Starts each handler in a thread, or all async ones with one call to their event loop."""
         loop, on_loop, in_threads = None, [], []
         for run in runs:
-            if found := self._handlers.loop_for(run._offer["handler"], self.loop):
+            try:
+                found = self._handlers.loop_for(run._offer["handler"], self.loop)
+            except RuntimeError as no_thread:
+                self._fail_without_thread(run, no_thread)
+                continue
+            if found:
                 loop = found
                 on_loop.append(run)
             else:
@@ -397,11 +402,14 @@ class WorkLoop:
                 in_threads.append(run)
         if loop:
             loop.call_soon_threadsafe(self._create_tasks, loop, on_loop)
-        if len(in_threads) <= THREADS_PER_REPORT:
-            self._start_threads(in_threads)
-        else:
-            # A burst can take seconds to start, and must not hold up later runs or the renewal of leases.
-            threading.Thread(target=self._guard, args=[self._start_threads, in_threads], daemon=True).start()
+        if len(in_threads) > THREADS_PER_REPORT:
+            try:
+                # A burst can take seconds to start, and must not hold up later runs or the renewal of leases.
+                threading.Thread(target=self._guard, args=[self._start_threads, in_threads], daemon=True).start()
+                return
+            except RuntimeError as no_thread:
+                self._say(f"the worker cannot start a thread ({no_thread}); trying again")
+        self._start_threads(in_threads)
 
     def _start_threads(self, runs: list[Run]) -> None:
         """Begins with the jobs that have the fewest runs. Skips cancelled runs, which `_watch` ends."""
@@ -411,7 +419,18 @@ class WorkLoop:
                 if run.cancelled.is_set():
                     continue
                 run._is_queued = False
-            self._in_thread(run, functools.partial(self._call_handler, run))
+            try:
+                self._in_thread(run, functools.partial(self._call_handler, run))
+            except RuntimeError as no_thread:
+                self._fail_without_thread(run, no_thread)
+
+    def _fail_without_thread(self, run: Run, error: RuntimeError) -> None:
+        """Ends a run whose handler cannot begin. The worker goes on, since its other runs still need their reports."""
+
+        def fail() -> None:
+            raise Failed(f"the worker cannot start a thread ({error}); raise its limit on processes or memory, or lower its slots")
+
+        self._perform(run, fail)
 
     def _call_handler(self, run: Run) -> None:
         run.check()  # Its lease may have ended while it waited for its thread.
@@ -426,7 +445,7 @@ class WorkLoop:
         self._tasks.discard(task)
         # An application that shuts its loop down may cancel a task before its first step.
         if task.cancelled():
-            self._in_thread(run, task.result)
+            self._finish_async(run, task.result)
 
     async def _perform_async(self, run: Run) -> None:
         name = run._offer["handler"]
@@ -436,8 +455,18 @@ class WorkLoop:
         if outcome is None and error is None and not run._subtasks:
             self._guard(self._perform, run, finish)
         else:
-            # It may have to wait for what the handler has left running.
+            self._finish_async(run, finish)
+
+    def _finish_async(self, run: Run, finish: Callable[[], None]) -> None:
+        """Ends the run in a thread, where it can wait for what the handler has left running without blocking the event loop."""
+        try:
             self._in_thread(run, finish)
+        except RuntimeError as no_thread:
+            if not (run._subtasks or running_threads(run) or has_running_processes(run)):
+                self._guard(self._perform, run, finish)
+            elif not self.over.is_set():
+                self._say(f"the worker cannot start a thread ({no_thread}); trying again")
+                asyncio.get_running_loop().call_later(0.05, self._finish_async, run, finish)
 
     def _in_thread(self, run: Run, call: Callable[[], None]) -> None:
         threading.Thread(target=self._guard, args=[self._perform, run, call], daemon=IMPLICIT_DAEMON).start()

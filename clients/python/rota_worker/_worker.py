@@ -219,7 +219,11 @@ class Worker:
         if _is_preloading():
             raise RuntimeError("with --preload, jobs would run in gunicorn's master; call start() in gunicorn's hook post_worker_init")
         if work := self._begin(None, None, loop):
-            threading.Thread(target=work.run, args=[self._grace], name="rota-worker", daemon=True).start()
+            try:
+                threading.Thread(target=work.run, args=[self._grace], name="rota-worker", daemon=True).start()
+            except RuntimeError:
+                work.over.set()  # Otherwise `close` would wait for a loop that never ran.
+                raise
             _call_at_exit(self._close_at_exit)
 
     def _close_at_exit(self) -> None:

@@ -21,7 +21,9 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
 from fake_node import FakeNode, FakeRun, eventually  # noqa: E402
 from rota_worker import Cancelled, Failed, Jobs, Outcome, Refused, Run, RunLogHandler, Skip, Timers, Worker  # noqa: E402
+from rota_worker._handlers import LoopThread  # noqa: E402
 from rota_worker._logs import log  # noqa: E402
+from rota_worker._threads import track_threads  # noqa: E402
 from rota_worker._values import clock  # noqa: E402
 from rota_worker._work_loop import STOPPED, WorkLoop, end_after, retry_seconds  # noqa: E402
 
@@ -368,6 +370,85 @@ class Burst(EmbeddedCase):
         self.gate.set()
         self.worker.close()
         self.assertEqual(self.begun, [self.other.offer["run"]])
+
+
+class ThreadLimit(EmbeddedCase):
+    """While `is_reached` is set, the library can start no thread."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.is_reached = threading.Event()
+        self.release = threading.Event()
+        self.worker = Worker("shop", slots=200, url=self.node.url, token="right", grace=600)
+        self.worker.on("plain")(lambda run: None)
+
+        @self.worker.on("hold")
+        def hold(run: Run) -> None:
+            run.log("waiting")
+            self.release.wait()
+
+        @self.worker.on("async")
+        async def fail_and_leave_a_task(run: Run) -> None:
+            if run.payload:
+                self.task = asyncio.ensure_future(self.released())
+                run.log("waiting")
+            raise OSError("out of stock")
+
+        track_threads()
+        start = threading.Thread.start
+
+        def start_within_limit(thread: threading.Thread) -> None:
+            owner = getattr(vars(thread)["_target"], "__self__", thread)
+            if self.is_reached.is_set() and isinstance(owner, (WorkLoop, LoopThread)):
+                raise RuntimeError("can't start new thread")
+            start(thread)
+
+        patch = mock.patch.object(threading.Thread, "start", start_within_limit)
+        patch.start()
+        self.addCleanup(patch.stop)
+
+    async def released(self) -> None:
+        while not self.release.is_set():
+            await asyncio.sleep(0.01)
+
+    def assert_fails(self, run: FakeRun, why: str) -> None:
+        end = run.wait_for_end()
+        self.assertEqual(end["state"], "failed")
+        self.assertIn(why, end["why"])
+
+    def test_only_the_runs_that_get_no_thread_fail(self) -> None:
+        with self.assertLogs("rota_worker", "ERROR"), self.worker, contextlib.ExitStack() as stack:
+            stack.callback(self.release.set)
+            held = self.waiting("hold")
+            self.is_reached.set()
+            for handler, count in ("plain", 1), ("async", 1), ("plain", 150):
+                runs = [self.node.offer(handler, is_held=True) for _ in range(count)]
+                runs[-1].wait_for_reports(1)
+                with self.node.book.lock:
+                    for run in runs:
+                        run.word = {"go": True}
+                for run in runs:
+                    self.assert_fails(run, "the worker cannot start a thread")
+            self.release.set()
+            self.assertEqual(held.wait_for_end()["state"], "succeeded")
+            self.is_reached.clear()
+            self.assertEqual(self.node.offer("plain").wait_for_end()["state"], "succeeded")
+
+    def test_an_async_run_still_reports_its_own_end(self) -> None:
+        with self.assertLogs("rota_worker", "ERROR"), self.worker, contextlib.ExitStack() as stack:
+            stack.callback(self.release.set)
+            self.assert_fails(self.node.offer("async"), "out of stock")
+            self.is_reached.set()
+            with_a_task = self.node.offer("async", True)
+            with_a_task.wait_for_log("waiting")
+            self.assert_fails(self.node.offer("async"), "out of stock")
+            self.release.set()
+            self.assert_fails(with_a_task, "out of stock")
+
+    def test_a_worker_that_cannot_start_is_not_running(self) -> None:
+        self.is_reached.set()
+        self.assertRaisesRegex(RuntimeError, "new thread", self.worker.start)
+        self.assertFalse(self.worker.is_running)
 
 
 class Faults(EmbeddedCase):
