@@ -64,7 +64,11 @@ class LoopThread(threading.Thread):
     def __init__(self) -> None:
         super().__init__(name="rota-async", daemon=IMPLICIT_DAEMON)
         self.loop = asyncio.new_event_loop()
-        contextvars.Context().run(self.start)  # It does not belong to the run that first needs it.
+        try:
+            contextvars.Context().run(self.start)  # It does not belong to the run that first needs it.
+        except RuntimeError:
+            self.loop.close()
+            raise
 
     def run(self) -> None:
         asyncio.set_event_loop(self.loop)

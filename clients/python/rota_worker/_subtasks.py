@@ -94,6 +94,10 @@ def cancel_tasks(run: Run) -> None:
     run._call_on_loop(cancel)
 
 
+def has_executor_calls(run: Run) -> bool:
+    return any(isinstance(subtask, Future) for subtask in run._subtasks.copy())
+
+
 def wait_for_cleanup(run: Run) -> None:
     """Waits for executor calls, and for tasks that were cancelled with the run. Other tasks may be a shared client's, and never end."""
 

@@ -23,7 +23,7 @@ from ._logs import log
 from ._nodes import REQUEST_ERRORS, Channel, Nodes
 from ._processes import has_running_processes, track_processes
 from ._run import Run, current_run
-from ._subtasks import TASK_CLEANUP_SECONDS, cancel_tasks
+from ._subtasks import TASK_CLEANUP_SECONDS, cancel_tasks, has_executor_calls
 from ._threads import IMPLICIT_DAEMON, THREAD_WAIT_SECONDS, running_threads, track_threads
 from ._values import Object, clock, json_text
 
@@ -64,6 +64,13 @@ def end_after(error: BaseException | None, is_stopped: bool) -> Object:
     if isinstance(error, Failed):
         return end("failed", str(error)) | {"retry_ms": error.retry_ms, "payload_unreadable": isinstance(error, UnreadablePayload)}
     return end("failed", f"{type(error).__name__}: {error}")
+
+
+def has_remaining_work(run: Run) -> bool:
+    """Whether the end of a run may have to wait for something that its async handler has left running."""
+    if running_threads(run) or has_executor_calls(run):
+        return True
+    return run.cancelled.is_set() and (bool(run._subtasks) or has_running_processes(run))
 
 
 class WorkLoop:
@@ -119,8 +126,7 @@ class WorkLoop:
     def run(self, grace: float) -> None:
         """Works until it has left; `failure` then holds the cause, unless that was `leave`."""
         try:
-            for step, channel in (self._poll, self._polls), (self._report, self._reports), (self._declare, self._declarations):
-                threading.Thread(target=self._guard, args=[self._repeat, step, channel], daemon=True).start()
+            self._guard(self._start_requests)
             self._guard(self._watch, grace)
         finally:
             self.leave()
@@ -140,6 +146,11 @@ class WorkLoop:
         # A poll that stayed open here would draw offers after the worker's death.
         for channel in self._polls, self._reports, self._declarations:
             channel.detach()
+
+    def _start_requests(self) -> None:
+        # Reports first, so that no run is taken unless it can be reported.
+        for step, channel in (self._report, self._reports), (self._poll, self._polls), (self._declare, self._declarations):
+            threading.Thread(target=self._guard, args=[self._repeat, step, channel], daemon=True).start()
 
     def _watch(self, grace: float) -> None:
         """Cancels handlers whose time is up, whatever the requests are waiting for."""
@@ -391,8 +402,8 @@ class WorkLoop:
         for run in runs:
             try:
                 found = self._handlers.loop_for(run._offer["handler"], self.loop)
-            except RuntimeError as no_thread:
-                self._fail_without_thread(run, no_thread)
+            except (RuntimeError, OSError) as shortage:
+                self._fail_to_begin(run, shortage)
                 continue
             if found:
                 loop = found
@@ -422,15 +433,13 @@ class WorkLoop:
             try:
                 self._in_thread(run, functools.partial(self._call_handler, run))
             except RuntimeError as no_thread:
-                self._fail_without_thread(run, no_thread)
+                self._fail_to_begin(run, no_thread)
 
-    def _fail_without_thread(self, run: Run, error: RuntimeError) -> None:
-        """Ends a run whose handler cannot begin. The worker goes on, since its other runs still need their reports."""
-
-        def fail() -> None:
-            raise Failed(f"the worker cannot start a thread ({error}); raise its limit on processes or memory, or lower its slots")
-
-        self._perform(run, fail)
+    def _fail_to_begin(self, run: Run, shortage: Exception) -> None:
+        """Fails only this run. The worker goes on, since its other runs still need their reports."""
+        why = f"the worker cannot start the handler ({shortage}); lower its slots, or raise its limits on threads, memory and open files"
+        self._say(why)
+        self._record_end(run, end_after(Failed(why), is_stopped=False))
 
     def _call_handler(self, run: Run) -> None:
         run.check()  # Its lease may have ended while it waited for its thread.
@@ -462,9 +471,11 @@ class WorkLoop:
         try:
             self._in_thread(run, finish)
         except RuntimeError as no_thread:
-            if not (run._subtasks or running_threads(run) or has_running_processes(run)):
-                self._guard(self._perform, run, finish)
-            elif not self.over.is_set():
+            # Under the lock, so that no cancellation comes in between and makes the loop wait for its own tasks.
+            with self._changed:
+                if not has_remaining_work(run):
+                    return self._guard(self._perform, run, finish)
+            if not self.over.is_set():
                 self._say(f"the worker cannot start a thread ({no_thread}); trying again")
                 asyncio.get_running_loop().call_later(0.05, self._finish_async, run, finish)
 

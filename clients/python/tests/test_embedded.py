@@ -388,10 +388,11 @@ class ThreadLimit(EmbeddedCase):
             self.release.wait()
 
         @self.worker.on("async")
-        async def fail_and_leave_a_task(run: Run) -> None:
-            if run.payload:
+        async def fail(run: Run) -> None:
+            if run.payload == "leave a task":
                 self.task = asyncio.ensure_future(self.released())
-                run.log("waiting")
+            elif run.payload == "leave a call":
+                asyncio.get_running_loop().run_in_executor(None, hold, run)
             raise OSError("out of stock")
 
         track_threads()
@@ -417,7 +418,7 @@ class ThreadLimit(EmbeddedCase):
         self.assertIn(why, end["why"])
 
     def test_only_the_runs_that_get_no_thread_fail(self) -> None:
-        with self.assertLogs("rota_worker", "ERROR"), self.worker, contextlib.ExitStack() as stack:
+        with self.assertLogs("rota_worker"), self.worker, contextlib.ExitStack() as stack:
             stack.callback(self.release.set)
             held = self.waiting("hold")
             self.is_reached.set()
@@ -428,7 +429,7 @@ class ThreadLimit(EmbeddedCase):
                     for run in runs:
                         run.word = {"go": True}
                 for run in runs:
-                    self.assert_fails(run, "the worker cannot start a thread")
+                    self.assert_fails(run, "the worker cannot start the handler (can't start new thread)")
             self.release.set()
             self.assertEqual(held.wait_for_end()["state"], "succeeded")
             self.is_reached.clear()
@@ -439,11 +440,29 @@ class ThreadLimit(EmbeddedCase):
             stack.callback(self.release.set)
             self.assert_fails(self.node.offer("async"), "out of stock")
             self.is_reached.set()
-            with_a_task = self.node.offer("async", True)
-            with_a_task.wait_for_log("waiting")
-            self.assert_fails(self.node.offer("async"), "out of stock")
+            with_a_call = self.node.offer("async", "leave a call")
+            with_a_call.wait_for_log("waiting")
+            for payload in None, "leave a task":
+                self.assert_fails(self.node.offer("async", payload), "out of stock")
+            self.assertIsNone(with_a_call.end)
             self.release.set()
-            self.assert_fails(with_a_task, "out of stock")
+            self.assert_fails(with_a_call, "out of stock")
+
+    def test_an_async_run_fails_if_its_event_loop_gets_no_descriptors(self) -> None:
+        no_descriptors = mock.patch("asyncio.new_event_loop", side_effect=OSError("Too many open files"))
+        with self.assertLogs("rota_worker"), no_descriptors, self.worker:
+            self.assert_fails(self.node.offer("async"), "Too many open files")
+
+    def test_close_raises_if_a_later_thread_of_the_worker_could_not_start(self) -> None:
+        run = WorkLoop.run
+
+        def run_at_the_limit(loop: WorkLoop, grace: float) -> None:
+            self.is_reached.set()
+            run(loop, grace)
+
+        with self.assertLogs("rota_worker", "ERROR"), mock.patch.object(WorkLoop, "run", run_at_the_limit):
+            self.worker.start()
+            self.assertRaisesRegex(RuntimeError, "new thread", self.worker.close)
 
     def test_a_worker_that_cannot_start_is_not_running(self) -> None:
         self.is_reached.set()
