@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -23,6 +24,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls and workers against a server whose replies each test chooses by path. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -169,10 +172,14 @@ class NodeFaultsTest {
         assertNull(loop.crash());
     }
 
-    @Test
-    void aLoopThatCannotCreateItsThreadsIsOver() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aLoopThatCannotCreateAllItsThreadsIsOver(int limit) {
         WorkLoop loop = new WorkLoop(worker.settings(connection));
-        assertThrows(OutOfMemoryError.class, () -> withThreadLimit(loop::start, () -> true));
+        Thread caller = Thread.currentThread();
+        AtomicInteger created = new AtomicInteger();
+        assertThrows(OutOfMemoryError.class, () -> withThreadLimit(loop::start,
+                () -> Thread.currentThread() == caller && created.incrementAndGet() > limit));
         assertTrue(loop.over.isDone());
     }
 
